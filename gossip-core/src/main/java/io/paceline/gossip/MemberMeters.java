@@ -62,7 +62,7 @@ public final class MemberMeters implements MeterBinder {
   private List<Metric> metrics(long timeoutNanos) {
     try {
       return source.get().get(timeoutNanos, TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
       log.debug("could not read the metrics of {}; keeping the last values", node, e);

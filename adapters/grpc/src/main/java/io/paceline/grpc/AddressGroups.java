@@ -62,7 +62,7 @@ final class AddressGroups {
       return Arrays.stream(InetAddress.getAllByName(entry.address()))
           .<SocketAddress>map(address -> new InetSocketAddress(address, port))
           .toList();
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       if (warnings.isNew(entry.address(), System.nanoTime())) {
         log.warn(
             "skipping instance {}/{}: could not resolve its address {}; register an IP address, or a name that callers can resolve",

@@ -65,7 +65,7 @@ final class ChannelChooser {
   Selection selection() {
     try {
       return chooser.selection();
-    } catch (IllegalStateException closed) {
+    } catch (IllegalStateException _) {
       return Selection.EMPTY;
     }
   }
@@ -78,7 +78,7 @@ final class ChannelChooser {
           .choose(Routing.only(InstanceKey.of(entry)::matches))
           .ifPresent(chosen -> chosen.begin().end(CallOutcome.CONNECT_FAILURE));
       return !wasEjected && chooser.isEjected(entry);
-    } catch (IllegalStateException closed) {
+    } catch (IllegalStateException _) {
       return false;
     }
   }
@@ -87,7 +87,7 @@ final class ChannelChooser {
   void readmit(ServiceEntry entry) {
     try {
       chooser.readmit(entry);
-    } catch (IllegalStateException closed) {
+    } catch (IllegalStateException _) {
       // The catalog is closed, so ejections no longer matter.
     }
   }
@@ -95,7 +95,7 @@ final class ChannelChooser {
   boolean isEjected(ServiceEntry entry) {
     try {
       return chooser.isEjected(entry);
-    } catch (IllegalStateException closed) {
+    } catch (IllegalStateException _) {
       return false;
     }
   }
@@ -109,7 +109,7 @@ final class ChannelChooser {
       return !chooser.catalog().lookup(entry.instance().service(), entry::equals).isEmpty()
           && entry.instance().drainingUntil().isEmpty()
           && !chooser.isEjected(entry);
-    } catch (IllegalStateException closed) {
+    } catch (IllegalStateException _) {
       return false;
     }
   }

@@ -197,7 +197,7 @@ final class ChooserLoadBalancer extends LoadBalancer {
 
   @Override
   public void shutdown() {
-    drop(endpoint -> true);
+    drop(_ -> true);
     updateFailoverTimer();
   }
 

@@ -116,7 +116,7 @@ final class HttpServiceCall<T> {
         needsLookup(attempt.entry())
             ? attempt.resolve().thenApply(InetAddress::getHostAddress)
             : CompletableFuture.completedFuture(attempt.entry().address());
-    host.whenComplete((name, failure) -> start(attempt, host, pushes, result));
+    host.whenComplete((_, _) -> start(attempt, host, pushes, result));
   }
 
   private void start(
@@ -130,7 +130,7 @@ final class HttpServiceCall<T> {
     }
     CompletableFuture<HttpResponse<T>> exchange = exchange(attempt, host, pushes);
     result.whenComplete(
-        (response, failure) -> {
+        (_, failure) -> {
           // Treat orTimeout() on the returned future like a request timeout.
           boolean timedOut = failure instanceof TimeoutException;
           attempt.end(timedOut ? CallOutcome.NO_RESPONSE : CallOutcome.CANCELLED);
@@ -243,10 +243,10 @@ final class HttpServiceCall<T> {
     URI uri = request.uri();
     HostAndPort address = HostAndPort.of(host, port);
     String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
-    HttpRequest.Builder copy = HttpRequest.newBuilder(request, (name, value) -> true);
+    HttpRequest.Builder copy = HttpRequest.newBuilder(request, (_, _) -> true);
     try {
       copy.uri(URI.create(uri.getScheme() + "://" + address + uri.getRawPath() + query));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw new ConnectException("the address " + address + " is not valid in a URI");
     }
     // Add a nanosecond because the builder rejects a zero timeout.

@@ -167,7 +167,7 @@ public final class DiscoveryInterceptor {
     try {
       return choosers.begin(
           service, routing, timeout.isZero() ? ChronoUnit.FOREVER.getDuration() : timeout);
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while loading " + service);
     }

@@ -39,7 +39,7 @@ final class CatalogLoadBalancer implements ReactorServiceInstanceLoadBalancer {
     this.service = service;
     this.balancer =
         lifecycle.derived(
-            paceline ->
+            _ ->
                 Balancer.of(
                     ServiceHttpClients.chooser(lifecycle, service.name(), rules, customizers)));
     this.fallback = fallback;

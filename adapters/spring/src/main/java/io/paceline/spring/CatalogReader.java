@@ -31,7 +31,7 @@ final class CatalogReader {
   /** Returns a supplier that creates a new reader whenever the node restarts. */
   static Supplier<CatalogReader> of(PacelineLifecycle lifecycle, DiscoveryRules rules) {
     return lifecycle.derived(
-        paceline -> new CatalogReader(lifecycle.catalog(), lifecycle.serviceNames(), rules));
+        _ -> new CatalogReader(lifecycle.catalog(), lifecycle.serviceNames(), rules));
   }
 
   /**
@@ -40,7 +40,7 @@ final class CatalogReader {
    * because applications look up services during startup and do not expect a failure.
    */
   CompletableFuture<List<ServiceInstance>> instances(String service) {
-    return catalog.load(service).thenApply(done -> instances(choosers.get(service)));
+    return catalog.load(service).thenApply(_ -> instances(choosers.get(service)));
   }
 
   private List<ServiceInstance> instances(ServiceChooser chooser) {

@@ -62,7 +62,7 @@ record ForeignInstance(ServiceEntry entry, Set<String> endpoints) {
       for (InetAddress address : InetAddress.getAllByName(host)) {
         endpoints.add(endpoint(address.getHostAddress(), port));
       }
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       // Fall back to comparing host names. If calls can't resolve the host either, the instance
       // will be ejected.
     }

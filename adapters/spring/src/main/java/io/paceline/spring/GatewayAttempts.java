@@ -70,7 +70,7 @@ final class GatewayAttempts extends NettyRoutingFilter {
         ServerWebExchangeUtils.removeAlreadyRouted(exchange);
         return GatewayAttempts.super.filter(
             new AttemptExchange(watched, attempt, isSent, chosen.tlsName(routed)),
-            done -> Mono.empty());
+            _ -> Mono.empty());
       }
 
       @Override
@@ -125,8 +125,8 @@ final class GatewayAttempts extends NettyRoutingFilter {
       return tlsName
           .map(name -> ReactorNettyTls.named(client, name))
           .orElse(client)
-          .doOnRequest((request, connection) -> isSent.set(true))
-          .doOnResponse((response, connection) -> attempt.end(response.status().code()));
+          .doOnRequest((_, _) -> isSent.set(true))
+          .doOnResponse((response, _) -> attempt.end(response.status().code()));
     }
   }
 
@@ -145,7 +145,7 @@ final class GatewayAttempts extends NettyRoutingFilter {
     @Override
     public Flux<DataBuffer> getBody() {
       return super.getBody()
-          .doOnSubscribe(subscription -> isUnfinished = true)
+          .doOnSubscribe(_ -> isUnfinished = true)
           .doOnComplete(() -> isUnfinished = false);
     }
   }

@@ -72,7 +72,7 @@ record NodeHealth<S>(S status, Map<String, Object> details) {
       Map<String, Object> details, String key, CompletableFuture<List<String>> pending) {
     List<String> messages =
         SharedThreads.completeAfter(MAX_WAIT, pending, List.of())
-            .exceptionally(stopped -> List.of())
+            .exceptionally(_ -> List.of())
             .join();
     if (!messages.isEmpty()) {
       details.put(key, messages);

@@ -109,7 +109,7 @@ public class PacelineLoadBalancerAutoConfiguration {
     /** Looks up the meter registry lazily, so that configuration order does not matter. */
     @Bean
     ChooserCustomizer pacelineChooserMeters(ObjectProvider<MeterRegistry> registries) {
-      return (service, builder) ->
+      return (_, builder) ->
           registries.ifUnique(registry -> builder.listener(new ChooserMeters(registry)));
     }
   }

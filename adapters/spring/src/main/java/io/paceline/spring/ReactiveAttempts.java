@@ -41,7 +41,7 @@ abstract class ReactiveAttempts<T> {
                         .map(this::attempt)
                         .orElseGet(() -> Mono.error(failure))
                     : Mono.error(failure))
-        .doFinally(signal -> attempt.close());
+        .doFinally(_ -> attempt.close());
   }
 
   /** Detects transport failures, as opposed to client errors such as a bad header or full pool. */

@@ -53,7 +53,7 @@ final class ServiceNames {
     if (isFirst) {
       catalog.retainAll(); // an agent sends its catalog only on demand
     }
-    return catalog.loadAll(TIMEOUT).thenApply(done -> loaded());
+    return catalog.loadAll(TIMEOUT).thenApply(_ -> loaded());
   }
 
   private CompletableFuture<List<String>> readFrom(ConsulIntegration servers) {
@@ -61,7 +61,7 @@ final class ServiceNames {
     boolean isOutage = catalog.snapshot().sourceFreshness().isStale() && !last.isEmpty();
     return isOutage
         ? CompletableFuture.completedFuture(last)
-        : SharedThreads.completeAfter(TIMEOUT, read.exceptionally(failure -> last), last);
+        : SharedThreads.completeAfter(TIMEOUT, read.exceptionally(_ -> last), last);
   }
 
   private static List<String> union(List<String> first, List<String> second) {

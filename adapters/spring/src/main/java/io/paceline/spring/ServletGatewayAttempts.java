@@ -82,7 +82,7 @@ final class ServletGatewayAttempts implements ProxyExchange {
   private static boolean hasUnreadBody(Request request) {
     try {
       return !request.getServerRequest().servletRequest().getInputStream().isFinished();
-    } catch (IOException e) {
+    } catch (IOException _) {
       return true;
     }
   }

@@ -163,7 +163,7 @@ final class TrafficGate
       }
     } catch (CompletionException e) {
       log.warn("could not drain the application; stopping it anyway: {}", e.getMessage());
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -191,8 +191,7 @@ final class TrafficGate
                 return null;
               })
           .thenCompose(
-              published ->
-                  PacelineInternals.runtime(lifecycle.paceline()).catalog().source().caughtUp())
+              _ -> PacelineInternals.runtime(lifecycle.paceline()).catalog().source().caughtUp())
           .join();
     } catch (CompletionException e) {
       log.warn("could not publish the application's readiness: {}", e.getMessage());

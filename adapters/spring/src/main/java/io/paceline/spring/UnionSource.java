@@ -96,7 +96,7 @@ final class UnionSource implements SnapshotSource {
       if (polls.size() >= MAX_SERVICES || poller.isShutdown() || !Names.isValid(service)) {
         return isPending;
       }
-      poll = polls.computeIfAbsent(Names.lowerCase(service), key -> startPoll(service));
+      poll = polls.computeIfAbsent(Names.lowerCase(service), _ -> startPoll(service));
     }
     poll.usedNanos = System.nanoTime();
     return isPending || poll.isFirstRead;

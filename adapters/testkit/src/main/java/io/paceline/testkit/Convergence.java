@@ -127,8 +127,7 @@ final class Convergence {
         .filter(entry -> entry.node().name().equals(owner.name()))
         .map(ServiceEntry::instance)
         .collect(
-            toMap(
-                ServiceInstance::id, instance -> instance, (first, second) -> first, TreeMap::new));
+            toMap(ServiceInstance::id, instance -> instance, (first, _) -> first, TreeMap::new));
   }
 
   private Optional<Member> member(TestNode node) {

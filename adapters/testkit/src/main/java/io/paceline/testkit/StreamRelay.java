@@ -56,11 +56,11 @@ final class StreamRelay implements AutoCloseable {
         Socket client = server.accept();
         try {
           executor.execute(() -> relay(client));
-        } catch (RejectedExecutionException closed) {
+        } catch (RejectedExecutionException _) {
           client.close();
         }
       }
-    } catch (IOException closed) {
+    } catch (IOException _) {
       // The relay has been closed.
     }
   }
@@ -83,7 +83,7 @@ final class StreamRelay implements AutoCloseable {
       target.connect(peer.toSocketAddress());
       executor.execute(() -> forward(target, client));
       forward(client, target);
-    } catch (IOException | InterruptedException | RejectedExecutionException ended) {
+    } catch (IOException | InterruptedException | RejectedExecutionException _) {
       // The peer or the relay has stopped.
     } finally {
       sockets.removeAll(both);
@@ -102,7 +102,7 @@ final class StreamRelay implements AutoCloseable {
         gate.awaitOpen();
         to.getOutputStream().write(buffer, 0, Math.max(0, count));
       } while (count >= 0);
-    } catch (IOException | InterruptedException ended) {
+    } catch (IOException | InterruptedException _) {
       // The receiver or the relay has closed the connection.
     }
   }
@@ -114,7 +114,7 @@ final class StreamRelay implements AutoCloseable {
   private static int read(Socket from, byte[] buffer) {
     try {
       return from.getInputStream().read(buffer);
-    } catch (IOException reset) {
+    } catch (IOException _) {
       return -1;
     }
   }
@@ -130,7 +130,7 @@ final class StreamRelay implements AutoCloseable {
   private static void closeQuietly(Closeable socket) {
     try {
       socket.close();
-    } catch (IOException e) {
+    } catch (IOException _) {
       // Ignore the error. The file descriptor is released regardless.
     }
   }

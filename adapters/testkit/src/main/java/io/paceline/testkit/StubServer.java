@@ -68,7 +68,7 @@ final class StubServer implements AutoCloseable {
     try (exchange) {
       hold.get();
       handler.handle(exchange);
-    } catch (InterruptedException closed) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {
       throw new IOException(e);

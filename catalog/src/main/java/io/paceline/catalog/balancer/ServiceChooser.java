@@ -124,7 +124,7 @@ public final class ServiceChooser {
    */
   public <T extends @Nullable Object> T call(Call<T> call)
       throws IOException, InterruptedException {
-    return call(call, response -> CallOutcome.SUCCESS);
+    return call(call, _ -> CallOutcome.SUCCESS);
   }
 
   /**

@@ -144,7 +144,7 @@ public final class ServiceChoosers {
     CompletableFuture<Attempt> result = new CompletableFuture<>();
     loaded(service, routing, timeout)
         .whenComplete(
-            (done, never) -> {
+            (_, _) -> {
               try {
                 Attempt attempt = beginNow(service, routing);
                 if (!result.complete(attempt)) {
@@ -174,7 +174,7 @@ public final class ServiceChoosers {
     CompletableFuture<Void> loaded;
     try {
       loaded = Balancer.of(get(service)).loaded(routing);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException _) {
       return Futures.DONE;
     }
     return loaded.isDone() ? loaded : SharedThreads.completeAfter(timeout, loaded.copy(), null);

@@ -109,7 +109,7 @@ public final class ServiceHosts {
   public static List<SNIServerName> serverNames(String host) {
     try {
       return List.of(new SNIHostName(host));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return List.of();
     }
   }

@@ -25,7 +25,7 @@ final class SingleNodeCatalog extends DefaultServiceCatalog implements InMemoryC
     super(source);
     this.node = node;
     var owner = new InMemoryBackend(node, source, () -> this, SingleNodeCatalog::requireLocal);
-    Prober noNetwork = (probe, timeout) -> CompletableFuture.completedFuture(NOT_RUN);
+    Prober noNetwork = (_, _) -> CompletableFuture.completedFuture(NOT_RUN);
     this.registry = LocalRegistry.of(node.name(), owner, noNetwork);
 
     subscribe();

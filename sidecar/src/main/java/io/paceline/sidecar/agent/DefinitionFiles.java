@@ -192,7 +192,7 @@ final class DefinitionFiles {
   private static boolean isEmpty(Path file) {
     try {
       return Files.size(file) == 0;
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The error will be reported when the file is read.
       return false;
     }
@@ -246,7 +246,7 @@ final class DefinitionFiles {
       try {
         text.append(file).append(' ').append(new TreeMap<>(Files.readAttributes(file, VERSION)));
         text.append('\n');
-      } catch (IOException e) {
+      } catch (IOException _) {
         text.append(file).append(" is going\n");
       }
     }

@@ -89,7 +89,7 @@ final class FieldReader {
     } else if (type == Map.class) {
       return map(name, mapping(name, node), shape.element());
     } else if (type.isRecord()) {
-      return record(mapping(name, node), type, key -> false);
+      return record(mapping(name, node), type, _ -> false);
     } else if (isNumber(type)) {
       return integer(name, scalar(name, node));
     } else if (type == boolean.class || type == Boolean.class) {
@@ -146,7 +146,7 @@ final class FieldReader {
   private JsonPrimitive integer(String name, ScalarNode scalar) {
     try {
       return new JsonPrimitive(SourceFile.number(scalar).intValueExact());
-    } catch (NumberFormatException | ArithmeticException e) {
+    } catch (NumberFormatException | ArithmeticException _) {
       throw mustBe(name, "a whole number", scalar);
     }
   }

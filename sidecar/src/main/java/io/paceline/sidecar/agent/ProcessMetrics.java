@@ -78,7 +78,7 @@ final class ProcessMetrics {
           metrics.add(MEMORY.of(kibibytes << 10));
         }
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       // Omit the metric if /proc is unavailable.
     }
   }

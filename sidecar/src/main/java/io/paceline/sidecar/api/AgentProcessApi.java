@@ -36,7 +36,7 @@ public final class AgentProcessApi {
         .put(
             "/v1/agent/leave",
             Permission.OPERATE,
-            call -> onLeave.get().thenApply(left -> HttpReply.empty()))
+            _ -> onLeave.get().thenApply(_ -> HttpReply.empty()))
         .get(
             "/v1/agent/host",
             Permission.READ,

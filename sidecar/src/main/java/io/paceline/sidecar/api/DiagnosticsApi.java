@@ -38,8 +38,8 @@ public final class DiagnosticsApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/debug/threads", Permission.OPERATE, call -> command("threadPrint"))
-        .get("/debug/heap", Permission.OPERATE, call -> command("gcClassHistogram"))
+        .get("/debug/threads", Permission.OPERATE, _ -> command("threadPrint"))
+        .get("/debug/heap", Permission.OPERATE, _ -> command("gcClassHistogram"))
         .get("/debug/jfr", Permission.OPERATE, this::record);
   }
 
@@ -56,7 +56,7 @@ public final class DiagnosticsApi {
       String[] types = {String[].class.getName()};
       return String.valueOf(
           ManagementFactory.getPlatformMBeanServer().invoke(commands, operation, arguments, types));
-    } catch (JMException e) {
+    } catch (JMException _) {
       throw new HttpProblem(501, "this Java runtime lacks the module jdk.management");
     }
   }

@@ -57,7 +57,7 @@ record HostJson(String name, String address, int instances, List<CheckJson> chec
   }
 
   private static Tally tally(Map<String, Tally> hosts, NodeEntry node) {
-    return hosts.computeIfAbsent(MemberNode.hostName(node), name -> new Tally(node));
+    return hosts.computeIfAbsent(MemberNode.hostName(node), _ -> new Tally(node));
   }
 
   private static final class Tally {

@@ -105,7 +105,7 @@ record InstanceDiagnosis(
   private Optional<String> ofDns() {
     if (outcome == null) {
       return Optional.of("lookups come from Consul, and this agent has not seen it there")
-          .filter(text -> state == InstanceState.UNPUBLISHED);
+          .filter(_ -> state == InstanceState.UNPUBLISHED);
     }
     return switch (outcome) {
       case RETURNED -> ofReturned();
@@ -115,7 +115,7 @@ record InstanceDiagnosis(
       case NO_ADDRESS -> Optional.of("it has no address");
       case UNHEALTHY ->
           Optional.of("DNS returns only passing instances (--dns-only-passing)")
-              .filter(text -> InstanceState.ofChecks(entry) == InstanceState.WARNING);
+              .filter(_ -> InstanceState.ofChecks(entry) == InstanceState.WARNING);
       case OUTRANKED -> Optional.of("callers prefer other instances");
       case TOO_FAR -> Optional.of("DNS prefers instances nearer to this host (--dns-near)");
       case TOO_STALE -> Optional.of("the catalog is more stale than DNS is configured to allow");
@@ -127,7 +127,7 @@ record InstanceDiagnosis(
       return Optional.of("its weight is 0, so callers use it only as a last resort");
     }
     return Optional.of("DNS returns it because no instance is better")
-        .filter(text -> Availability.of(entry) != Availability.NORMAL);
+        .filter(_ -> Availability.of(entry) != Availability.NORMAL);
   }
 
   int weight() {

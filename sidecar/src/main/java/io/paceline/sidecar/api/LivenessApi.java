@@ -39,7 +39,7 @@ public final class LivenessApi {
   }
 
   public void addTo(Router.Builder routes) {
-    routes.get("/healthz", Permission.NONE, call -> check());
+    routes.get("/healthz", Permission.NONE, _ -> check());
   }
 
   private synchronized CompletableFuture<HttpReply> check() {
@@ -47,8 +47,7 @@ public final class LivenessApi {
       Map<String, CompletableFuture<?>> tasks = new TreeMap<>();
       threads.forEach((name, task) -> tasks.put(name, task.get()));
       round = CompletableFuture.allOf(tasks.values().toArray(CompletableFuture<?>[]::new));
-      verdict =
-          SharedThreads.failAfter(timeout, round.copy()).handle((ok, failure) -> reply(tasks));
+      verdict = SharedThreads.failAfter(timeout, round.copy()).handle((_, _) -> reply(tasks));
     }
     return verdict;
   }

@@ -31,7 +31,7 @@ final class MemberFailures {
                         .thenApply(history -> MemberDiagnosis.cause(node.name(), history))));
     return CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new))
         .thenApplyAsync(
-            all -> {
+            _ -> {
               Map<String, String> causes = new TreeMap<>();
               pending.forEach((name, cause) -> causes.put(name, cause.join()));
               return causes;

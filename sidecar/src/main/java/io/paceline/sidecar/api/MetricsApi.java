@@ -52,16 +52,16 @@ public final class MetricsApi {
 
   public void addTo(Router.Builder routes) {
     routes
-        .get("/metrics", Permission.READ, call -> metrics.get().thenApply(this::text))
+        .get("/metrics", Permission.READ, _ -> metrics.get().thenApply(this::text))
         .get("/v1/agent/metrics", Permission.READ, this::consulMetrics)
-        .get("/readyz", Permission.NONE, call -> done(readiness()));
+        .get("/readyz", Permission.NONE, _ -> done(readiness()));
   }
 
   /** Adds the endpoints for the {@code --metrics} listener, which requires no token. */
   public void addWithoutTokenTo(Router.Builder routes) {
     routes
-        .get("/metrics", Permission.NONE, call -> metrics.get().thenApply(this::text))
-        .get("/readyz", Permission.NONE, call -> done(readiness()));
+        .get("/metrics", Permission.NONE, _ -> metrics.get().thenApply(this::text))
+        .get("/readyz", Permission.NONE, _ -> done(readiness()));
   }
 
   /** Returns whether {@code /readyz} would succeed. */

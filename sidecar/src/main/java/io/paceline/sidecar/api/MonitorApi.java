@@ -44,7 +44,7 @@ public final class MonitorApi {
 
   /** Streams log lines to one client until it disconnects. */
   private static final class StreamAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
-    private final HttpStream stream = new HttpStream(closed -> AgentLog.removeAppender(this));
+    private final HttpStream stream = new HttpStream(_ -> AgentLog.removeAppender(this));
     private final AtomicInteger dropped = new AtomicInteger();
     private final LogFormat format;
 

@@ -53,8 +53,8 @@ public final class PageApi {
 
   public static void addTo(Router.Builder routes) {
     routes
-        .get("/", Permission.NONE, call -> page())
-        .get("/ui", Permission.NONE, call -> page())
+        .get("/", Permission.NONE, _ -> page())
+        .get("/ui", Permission.NONE, _ -> page())
         .get("/ui/", Permission.NONE, call -> CompletableFuture.completedStage(file(call)));
   }
 

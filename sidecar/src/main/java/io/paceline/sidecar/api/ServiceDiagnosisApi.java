@@ -46,8 +46,8 @@ public final class ServiceDiagnosisApi {
     this.datacenter = datacenter;
     this.diagnoser = diagnoser;
     this.catalog = diagnoser.catalog();
-    node.onSerfMembership(event -> memberEvents.incrementAndGet());
-    node.onEvent(event -> memberEvents.incrementAndGet());
+    node.onSerfMembership(_ -> memberEvents.incrementAndGet());
+    node.onEvent(_ -> memberEvents.incrementAndGet());
   }
 
   public void addTo(Router.Builder routes) {
@@ -111,7 +111,7 @@ public final class ServiceDiagnosisApi {
         call.has("nowait") ? catalog.load(name, Duration.ZERO) : catalog.load(name);
     boolean isUnknown = catalog.snapshot().service(name).freshness().isUnknown();
     return (isUnknown ? loaded : Futures.DONE)
-        .thenCompose(done -> MemberFailures.causes(node))
+        .thenCompose(_ -> MemberFailures.causes(node))
         .thenApply(
             causes -> {
               Evidence evidence = diagnoser.evidence();

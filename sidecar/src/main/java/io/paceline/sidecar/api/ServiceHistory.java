@@ -191,8 +191,7 @@ public final class ServiceHistory {
                 .map(status -> status == MemberStatus.LEFT || status == MemberStatus.LEAVING)
                 .orElse(true);
     ServiceHistory history = new ServiceHistory(gossip::snapshot, hasLeft, InstantSource.system());
-    DefaultServiceCatalog.of(gossip)
-        .watchUnfiltered(changed -> history.update(), SharedThreads.EXECUTOR);
+    DefaultServiceCatalog.of(gossip).watchUnfiltered(_ -> history.update(), SharedThreads.EXECUTOR);
     return history;
   }
 

@@ -33,7 +33,7 @@ record AgentTrust(SSLSocketFactory sockets, HostnameVerifier names) {
     SSLSocketFactory sockets = sockets(file);
     try (InputStream pem = Files.newInputStream(file)) {
       Certificate pinned = CertificateFactory.getInstance("X.509").generateCertificate(pem);
-      return new AgentTrust(sockets, (host, session) -> presents(session, pinned));
+      return new AgentTrust(sockets, (_, session) -> presents(session, pinned));
     } catch (CertificateException e) {
       throw new IOException(file + " does not begin with a certificate", e);
     }
@@ -57,7 +57,7 @@ record AgentTrust(SSLSocketFactory sockets, HostnameVerifier names) {
   private static boolean presents(SSLSession session, Certificate expected) {
     try {
       return session.getPeerCertificates()[0].equals(expected);
-    } catch (SSLPeerUnverifiedException e) {
+    } catch (SSLPeerUnverifiedException _) {
       return false;
     }
   }

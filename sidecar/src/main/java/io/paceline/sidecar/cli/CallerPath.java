@@ -104,11 +104,11 @@ final class CallerPath {
       }
       socket.connect(new InetSocketAddress(ip, target.port()), (int) TIMEOUT.toMillis());
       return Result.OK;
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       return Result.UNRESOLVED;
-    } catch (SocketTimeoutException e) {
+    } catch (SocketTimeoutException _) {
       return Result.TIMED_OUT;
-    } catch (ConnectException e) {
+    } catch (ConnectException _) {
       return Result.REFUSED;
     } catch (IOException e) {
       return new Result("unreachable", "cannot be reached from this host: " + e.getMessage());

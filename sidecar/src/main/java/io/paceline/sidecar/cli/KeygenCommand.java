@@ -65,7 +65,7 @@ final class KeygenCommand implements Runnable {
     try {
       Files.createFile(file, AtomicFile.ownerOnly("rw-------"));
       Files.writeString(file, keyring, StandardCharsets.UTF_8, StandardOpenOption.WRITE);
-    } catch (FileAlreadyExistsException e) {
+    } catch (FileAlreadyExistsException _) {
       throw failure(file, "it exists already, and agents may need the key in it: use another name");
     } catch (IOException e) {
       throw failure(file, FileProblem.describe(file, e));

@@ -33,7 +33,7 @@ final class OldGarbage {
         Thread.sleep(INTERVAL);
         collectIfHeapGrew();
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

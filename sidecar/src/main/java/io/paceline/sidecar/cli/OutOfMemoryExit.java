@@ -84,9 +84,9 @@ final class OutOfMemoryExit extends AppenderBase<ILoggingEvent> {
           Reference.reachabilityFence(canary);
         }
       }
-    } catch (OutOfMemoryError e) {
+    } catch (OutOfMemoryError _) {
       exit();
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -32,7 +32,7 @@ final class Preloading {
    * will fail again when it is used.
    */
   static void await() {
-    done.exceptionally(failure -> null).join();
+    done.exceptionally(_ -> null).join();
   }
 
   /**

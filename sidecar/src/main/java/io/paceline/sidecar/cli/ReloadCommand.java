@@ -20,7 +20,7 @@ final class ReloadCommand implements Runnable {
   public void run() {
     String json = agent.client().put("/v1/agent/reload?report", "");
     JsonObject report = AgentJson.object(json);
-    agent.print(json, answer -> String.join("\n", AgentJson.texts(report, "Outcome")));
+    agent.print(json, _ -> String.join("\n", AgentJson.texts(report, "Outcome")));
     List<String> errors = AgentJson.texts(report, "Errors");
     if (!errors.isEmpty()) {
       throw new CommandFailure(ExitCode.REFUSED, DisplayText.line(String.join("; ", errors)));

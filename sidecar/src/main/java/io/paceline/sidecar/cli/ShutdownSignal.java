@@ -62,7 +62,7 @@ final class ShutdownSignal {
   boolean wasReceived() throws InterruptedException {
     try {
       return !Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException shuttingDown) {
+    } catch (IllegalStateException _) {
       hook.join(TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
       return true;
     }

@@ -68,7 +68,7 @@ final class WhyCommand implements Runnable {
           ExitCode.REFUSED, DisplayText.line(ofMembers + failure.get() + overview.horizon()));
     }
     ServiceReport tested = noConnect ? report : report.testedFromHere(client.host());
-    agent.print(tested.toJson(reports), json -> ofAgent(reports) + tested.toText());
+    agent.print(tested.toJson(reports), _ -> ofAgent(reports) + tested.toText());
   }
 
   /**

@@ -68,7 +68,7 @@ final class HostGuard {
     try {
       // Use parseLocal(), because parse() would treat ":80" as localhost.
       return HostAndPort.parseLocal(header, 0).host();
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return "";
     }
   }

@@ -223,7 +223,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       over = true;
       queue.clear();
       deadline.onReplyWritten(ctx);
-      sent.addListener(written -> closeAfterRequest(ctx));
+      sent.addListener(_ -> closeAfterRequest(ctx));
     }
   }
 
@@ -281,7 +281,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         };
     Future<?> checks =
         ctx.executor().scheduleWithFixedDelay(LoggedTask.of(check), 1, 1, TimeUnit.SECONDS);
-    ctx.channel().closeFuture().addListener(closed -> checks.cancel(false));
+    ctx.channel().closeFuture().addListener(_ -> checks.cancel(false));
   }
 
   @Override

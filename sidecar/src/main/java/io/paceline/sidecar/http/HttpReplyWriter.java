@@ -37,7 +37,7 @@ final class HttpReplyWriter {
     this.ctx = ctx;
     this.budget = budget;
     this.rest = Unpooled.wrappedBuffer(body.asByteBuffer());
-    this.sent = ctx.newPromise().addListener(done -> budget.release(ctx.channel()));
+    this.sent = ctx.newPromise().addListener(_ -> budget.release(ctx.channel()));
   }
 
   /** Writes a response. The future completes once the last byte is written to the socket. */
@@ -71,7 +71,7 @@ final class HttpReplyWriter {
     ChannelFuture sent = ctx.writeAndFlush(withHeaders(response, reply, keepAlive));
     if (!sent.isDone()) {
       if (budget.take(ctx.channel(), Bytes.EMPTY, reply.body().size())) {
-        sent.addListener(done -> budget.release(ctx.channel()));
+        sent.addListener(_ -> budget.release(ctx.channel()));
       } else {
         ctx.close();
       }

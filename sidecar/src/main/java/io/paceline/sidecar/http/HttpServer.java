@@ -259,7 +259,7 @@ public final class HttpServer implements AutoCloseable {
         channel.close();
         return;
       }
-      channel.closeFuture().addListener(closed -> slots.release(deadline));
+      channel.closeFuture().addListener(_ -> slots.release(deadline));
       connections.add(channel);
 
       RequestReader reader =

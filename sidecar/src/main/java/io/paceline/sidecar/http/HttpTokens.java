@@ -76,7 +76,7 @@ public final class HttpTokens {
           "expected NAME sha256:HASH PERMISSIONS, as 'paceline tokengen' writes it");
     }
     Identity identity = Identity.ofToken(validName(fields[0]), Permissions.parse(fields[2]));
-    if (!byName.computeIfAbsent(fields[0], name -> identity).equals(identity)) {
+    if (!byName.computeIfAbsent(fields[0], _ -> identity).equals(identity)) {
       throw new IllegalArgumentException(
           "an earlier line has the same name with other permissions");
     }

@@ -129,7 +129,7 @@ final class RequestReader {
       tokenIsCurrent = sender.isCurrent();
       call =
           HttpCall.of(head.method().name(), uri.path(), "", uri.parameters(), Bytes.EMPTY, caller);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.of(Rejection.MALFORMED_URL);
     }
     Optional<Rejection> rejection = guard.rejection(head, caller.identity());

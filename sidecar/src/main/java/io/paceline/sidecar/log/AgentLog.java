@@ -119,7 +119,7 @@ public final class AgentLog extends ContextAwareBase implements Configurator {
       if (output != null) {
         output.awaitWritten(FLUSH_TIMEOUT_NANOS);
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

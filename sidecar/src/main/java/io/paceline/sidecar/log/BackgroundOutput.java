@@ -80,7 +80,7 @@ final class BackgroundOutput extends OutputStream {
           onRecovered.accept(lost);
         }
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
@@ -101,7 +101,7 @@ final class BackgroundOutput extends OutputStream {
     }
     try {
       target.write(ring, from, length);
-    } catch (IOException e) {
+    } catch (IOException _) {
       // The log reader has exited, so there is nowhere to report the error.
     }
     synchronized (this) {

@@ -33,7 +33,7 @@ public final class Journal {
     try {
       Map<String, Object> file = Files.readAttributes(Path.of("/proc/self/fd/2"), "unix:dev,ino");
       return deviceAndInode.equals(file.get("dev") + ":" + file.get("ino"));
-    } catch (IOException | UnsupportedOperationException e) {
+    } catch (IOException | UnsupportedOperationException _) {
       return false;
     }
   }

@@ -52,7 +52,7 @@ final class LogFloodFilter extends Filter<ILoggingEvent> {
       return FilterReply.NEUTRAL;
     }
     long nowNanos = nanoTime.getAsLong();
-    Source source = byLogger.computeIfAbsent(logger, name -> new Source());
+    Source source = byLogger.computeIfAbsent(logger, _ -> new Source());
     if (source.lines.tryTake(nowNanos)) {
       return FilterReply.NEUTRAL;
     }

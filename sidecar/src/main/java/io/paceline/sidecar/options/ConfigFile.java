@@ -68,7 +68,7 @@ public final class ConfigFile {
    *     column
    */
   static Map<Setting<?>, Value> read(Path file) {
-    ConfigFile config = new ConfigFile(file, key -> true);
+    ConfigFile config = new ConfigFile(file, _ -> true);
     Map<Setting<?>, Value> options = config.options();
     if (!config.definitions.isEmpty() && !Files.isRegularFile(file)) {
       throw config.file.invalid(
@@ -91,7 +91,7 @@ public final class ConfigFile {
    *     deregister the services
    */
   public static MappingNode definitions(Path file) {
-    ConfigFile config = new ConfigFile(file, key -> true);
+    ConfigFile config = new ConfigFile(file, _ -> true);
     var _ = config.options();
     return new MappingNode(Tag.MAP, config.definitions, FlowStyle.AUTO);
   }

@@ -44,7 +44,7 @@ public record HostAgent(InetSocketAddress address, Optional<Path> certificate) {
       }
       return Optional.of(
           new HostAgent(address, first(file, AgentSettings.HTTP_CERT_FILE).map(Path::of)));
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (IOException | IllegalArgumentException _) {
       return Optional.empty();
     }
   }

@@ -114,7 +114,7 @@ public final class OwnerToken implements AutoCloseable {
       return content != null && listensAt(content, server)
           ? Optional.ofNullable(content.token())
           : Optional.empty();
-    } catch (IOException | JsonParseException e) {
+    } catch (IOException | JsonParseException _) {
       return Optional.empty();
     }
   }

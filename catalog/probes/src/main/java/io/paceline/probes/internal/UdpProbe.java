@@ -52,9 +52,8 @@ final class UdpProbe extends SimpleChannelInboundHandler<Object> {
   private CompletableFuture<Channel> send(Channel channel, InetAddress address) {
     channel.pipeline().addLast(this);
     return ProbeRun.toFuture(channel.connect(new InetSocketAddress(address, target.port())))
-        .thenCompose(
-            ok -> ProbeRun.toFuture(channel.writeAndFlush(Unpooled.buffer(1).writeZero(1))))
-        .thenApply(ok -> channel);
+        .thenCompose(_ -> ProbeRun.toFuture(channel.writeAndFlush(Unpooled.buffer(1).writeZero(1))))
+        .thenApply(_ -> channel);
   }
 
   private void onSilence() {

@@ -42,7 +42,7 @@ final class AsyncCall<T extends @Nullable Object> {
   }
 
   private void send(Attempt attempt) {
-    result.whenComplete((response, failure) -> attempt.close());
+    result.whenComplete((_, _) -> attempt.close());
     if (result.isDone()) {
       return; // the caller has canceled the call
     }

@@ -29,7 +29,7 @@ interface Picker {
   int choose(TrafficShares shares, AtomicLong turn, InstanceLoads loads, long nowNanos);
 
   static Picker roundRobin() {
-    return (shares, turn, loads, now) -> ownerOf(turn.getAndIncrement(), shares);
+    return (shares, turn, _, _) -> ownerOf(turn.getAndIncrement(), shares);
   }
 
   static Picker of(Strategy strategy) {
@@ -41,7 +41,7 @@ interface Picker {
   }
 
   static Picker randomWeighted(Supplier<? extends RandomGenerator> random) {
-    return (shares, turn, loads, now) -> shares.at(random.get().nextDouble());
+    return (shares, _, _, _) -> shares.at(random.get().nextDouble());
   }
 
   static Picker leastLoaded() {

@@ -60,7 +60,7 @@ public final class InstanceSelector {
    */
   public static TrafficShares select(
       List<ServiceEntry> entries, SelectionPolicy policy, SelectionContext context) {
-    return select(entries, policy, context, entry -> false);
+    return select(entries, policy, context, _ -> false);
   }
 
   /**
@@ -87,7 +87,7 @@ public final class InstanceSelector {
     }
     // Ignore locality if all instances are ejected. Otherwise, calls could keep going to nearby
     // instances that are dead.
-    Predicate<ServiceEntry> isNear = areAllEjected ? entry -> true : nearness(all, fit);
+    Predicate<ServiceEntry> isNear = areAllEjected ? _ -> true : nearness(all, fit);
     double nearShare = nearShare(all, fit, isNear);
     List<ServiceEntry> near = nearShare > 0 ? subset(tier(fit, isNear, true)) : List.of();
     List<ServiceEntry> far = nearShare < 1 ? subset(tier(fit, isNear, false)) : List.of();
@@ -154,13 +154,13 @@ public final class InstanceSelector {
    */
   private Predicate<ServiceEntry> nearness(List<ServiceEntry> all, List<ServiceEntry> fit) {
     return switch (policy.locality()) {
-      case ANYWHERE -> entry -> true;
+      case ANYWHERE -> _ -> true;
       case SAME_ZONE ->
           context
               .zone()
               .map(ServiceFilter::zone)
               .filter(inZone -> all.stream().anyMatch(inZone))
-              .orElse(entry -> true);
+              .orElse(_ -> true);
       case SHORTEST_ROUND_TRIP -> byRoundTrip(all, fit);
     };
   }
@@ -179,7 +179,7 @@ public final class InstanceSelector {
             .min()
             .orElse(Double.NaN);
     if (Double.isNaN(shortest)) {
-      return entry -> true;
+      return _ -> true;
     }
     double limit = shortest + ROUND_TRIP_TOLERANCE_SECONDS;
     return entry -> seconds.getOrDefault(entry.node().name(), Double.NaN) <= limit;

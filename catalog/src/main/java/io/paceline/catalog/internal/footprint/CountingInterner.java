@@ -36,7 +36,7 @@ final class CountingInterner<T> {
   private long savedBytes;
 
   CountingInterner(ToLongFunction<T> heapSize) {
-    this(heapSize, value -> value, value -> {});
+    this(heapSize, value -> value, _ -> {});
   }
 
   /**

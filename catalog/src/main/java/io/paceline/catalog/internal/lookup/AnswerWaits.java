@@ -51,7 +51,7 @@ final class AnswerWaits {
     }
     Wait wait = new Wait(service.map(Names::lowerCase), new CompletableFuture<>());
     waits.add(wait);
-    wait.ended().whenComplete((done, cancelled) -> waits.remove(wait));
+    wait.ended().whenComplete((_, _) -> waits.remove(wait));
     if (!isPending.test(service)) { // the answer arrived before the waiter was added
       end(wait);
     }

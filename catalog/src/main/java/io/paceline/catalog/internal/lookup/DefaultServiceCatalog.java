@@ -58,7 +58,7 @@ public class DefaultServiceCatalog implements ServiceCatalog, AutoCloseable {
   private final List<Subscription> closedWithThis = new CopyOnWriteArrayList<>();
 
   private final List<Supplier<CompletableFuture<Void>>> receivers = new CopyOnWriteArrayList<>();
-  private volatile LocalCaller caller = new LocalCaller("", member -> RoundTrips.UNKNOWN);
+  private volatile LocalCaller caller = new LocalCaller("", _ -> RoundTrips.UNKNOWN);
 
   /** Why the catalog is closed, or null while it is open. */
   private final AtomicReference<@Nullable String> closedBecause = new AtomicReference<>();
@@ -155,7 +155,7 @@ public class DefaultServiceCatalog implements ServiceCatalog, AutoCloseable {
   private CompletableFuture<Void> delivered() {
     CompletableFuture<Void> all = watches.delivered();
     for (Supplier<CompletableFuture<Void>> received : receivers) {
-      all = all.thenCompose(done -> received.get());
+      all = all.thenCompose(_ -> received.get());
     }
     return all;
   }

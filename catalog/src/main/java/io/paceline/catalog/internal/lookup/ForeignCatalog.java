@@ -103,7 +103,7 @@ final class ForeignCatalog extends DefaultServiceCatalog {
 
     @Override
     public Subscription subscribe(SourceListener listener) {
-      return catalog.watchAll(snapshot -> listener.onChange().run());
+      return catalog.watchAll(_ -> listener.onChange().run());
     }
 
     @Override
@@ -113,7 +113,7 @@ final class ForeignCatalog extends DefaultServiceCatalog {
 
     @Override
     public Subscription retain(String service) {
-      return catalog.watch(service, view -> {});
+      return catalog.watch(service, _ -> {});
     }
 
     @Override
@@ -123,7 +123,7 @@ final class ForeignCatalog extends DefaultServiceCatalog {
 
     @Override
     public Subscription retainAll() {
-      return catalog.watchAll(snapshot -> {});
+      return catalog.watchAll(_ -> {});
     }
 
     @Override

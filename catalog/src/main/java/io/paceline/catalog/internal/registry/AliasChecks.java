@@ -64,7 +64,7 @@ final class AliasChecks {
       if (watch == null && !isLocal(alias)) {
         watch =
             DefaultServiceCatalog.of(catalog.get())
-                .watchUnfiltered(snapshot -> onChange(), scheduler::execute);
+                .watchUnfiltered(_ -> onChange(), scheduler::execute);
       }
       onChange();
     }

@@ -44,7 +44,7 @@ final class Drains {
     publish
         .get()
         .thenCompose(
-            visible ->
+            _ ->
                 hasServices.getAsBoolean()
                     ? acknowledged()
                     : CompletableFuture.completedFuture(Acknowledgements.NONE))

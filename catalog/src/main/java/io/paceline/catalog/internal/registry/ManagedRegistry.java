@@ -99,7 +99,7 @@ public interface ManagedRegistry extends ServiceRegistry {
 
   @Override
   default CompletableFuture<Void> report(String id, String checkId, CheckResult result) {
-    return report(id, checkId, result, owner -> {});
+    return report(id, checkId, result, _ -> {});
   }
 
   @Override
@@ -117,7 +117,7 @@ public interface ManagedRegistry extends ServiceRegistry {
   default CompletableFuture<Acknowledgements> drain(String id, Duration time) {
     Instant until = Instant.now().plus(Arguments.notNegative("drain time", time));
     return update(id, old -> InstanceBuilder.from(old).drainingUntil(until).build())
-        .thenCompose(published -> acknowledged());
+        .thenCompose(_ -> acknowledged());
   }
 
   @Override

@@ -57,7 +57,7 @@ final class RegistrationHandle implements ServiceRegistration {
   static ServiceRegistration register(
       LocalRegistry registry, ServiceInstance instance, List<HealthCheck> checks) {
     DefaultRegisteredService.requireValid(instance.id(), checks);
-    return register(registry, transaction -> new RegistrationHandle(registry, instance, checks));
+    return register(registry, _ -> new RegistrationHandle(registry, instance, checks));
   }
 
   private static ServiceRegistration register(
@@ -140,7 +140,7 @@ final class RegistrationHandle implements ServiceRegistration {
       // Bypasses the queue of changes, so that a check result does not wait for the disk.
       registry.awaitVisible(
           registry.report(id(), ttlChecks.getFirst().id(), result, now -> requireOpen(owns(now))));
-    } catch (IllegalArgumentException noSuchService) {
+    } catch (IllegalArgumentException _) {
       throw ended();
     }
   }
@@ -152,7 +152,7 @@ final class RegistrationHandle implements ServiceRegistration {
         old -> InstanceBuilder.from(old).drainingUntil(until).build();
     try {
       return changeAcknowledged(transaction -> transaction.update(id(), draining));
-    } catch (IllegalArgumentException | IllegalStateException notDrained) {
+    } catch (IllegalArgumentException | IllegalStateException _) {
       // The drain failed because the catalog is over its memory limit or the member is closed.
       return Acknowledgements.NONE;
     }
@@ -175,7 +175,7 @@ final class RegistrationHandle implements ServiceRegistration {
     drain();
     try {
       registry.awaitVisible(changeIfOpen(transaction -> transaction.deregister(id())));
-    } catch (IllegalStateException closed) {
+    } catch (IllegalStateException _) {
       // The member is closed, so the instance is already gone.
     }
   }

@@ -28,7 +28,7 @@ final class RegistryLogger {
       Optional<DefaultRegisteredService> before,
       Optional<DefaultRegisteredService> now) {
     if (now.isEmpty()) {
-      before.ifPresent(service -> log.info("deregistered {}", subject(key)));
+      before.ifPresent(_ -> log.info("deregistered {}", subject(key)));
     } else if (before.isEmpty() && !now.get().isNode()) {
       log.info("registered {}", subject(key));
       warnIfNoLabel(now.get().instance().service());

@@ -38,7 +38,7 @@ public final class SharedPort {
         int port = ThreadLocalRandom.current().nextInt(MIN_DYNAMIC_PORT, MAX_PORT + 1);
         try {
           return binder.bind(new InetSocketAddress(address.getAddress(), port));
-        } catch (BindException taken) {
+        } catch (BindException _) {
           // Try another port.
         }
       }

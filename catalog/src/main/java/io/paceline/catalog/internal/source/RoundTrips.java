@@ -12,7 +12,7 @@ import java.util.function.Function;
 @FunctionalInterface
 public interface RoundTrips {
   /** An instance that has no estimate for any node. */
-  RoundTrips UNKNOWN = node -> Double.NaN;
+  RoundTrips UNKNOWN = _ -> Double.NaN;
 
   /**
    * Returns the round-trip time to the given node in seconds, or {@link Double#NaN} if it is

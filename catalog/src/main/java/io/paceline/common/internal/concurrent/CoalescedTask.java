@@ -133,7 +133,7 @@ public final class CoalescedTask {
         log.warn("executor of {} rejected a task; retrying: {}", listener, rejection.toString());
       }
       SharedThreads.later(this::handOver);
-    } catch (OutOfMemoryError heapIsFull) {
+    } catch (OutOfMemoryError _) {
       if (submitted.getAndSet(false)) {
         wakeUps.set(0); // the next wake-up submits the task
       }

@@ -155,7 +155,7 @@ public final class FailStop {
         Reference.reachabilityFence(new byte[HEADROOM_BYTES]);
         task.run();
         return;
-      } catch (OutOfMemoryError e) {
+      } catch (OutOfMemoryError _) {
         pause();
       }
     }
@@ -164,7 +164,7 @@ public final class FailStop {
   private static void pause() {
     try {
       Thread.sleep(SharedThreads.RETRY_MILLIS);
-    } catch (InterruptedException ignored) {
+    } catch (InterruptedException _) {
       // The thread is one of ours, and ends after this task if it was asked to.
     }
   }

@@ -46,7 +46,7 @@ public final class Futures {
    */
   public static void logFailure(CompletionStage<?> stage) {
     stage.whenComplete(
-        (result, failure) -> {
+        (_, failure) -> {
           Throwable cause = failure == null ? null : unwrap(failure);
           if (cause != null
               && !(cause instanceof CancellationException)

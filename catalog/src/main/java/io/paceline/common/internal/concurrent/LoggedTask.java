@@ -44,7 +44,7 @@ public final class LoggedTask implements Runnable {
         log.error(
             "internal error in a task on thread {}; please report it", thread.getName(), thrown);
       }
-    } catch (OutOfMemoryError heapIsFull) {
+    } catch (OutOfMemoryError _) {
       // Losing the message is better than ending the event loop or the periodic task.
     }
   }

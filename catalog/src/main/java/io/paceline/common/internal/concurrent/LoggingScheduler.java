@@ -25,7 +25,7 @@ public final class LoggingScheduler extends ScheduledThreadPoolExecutor {
     Runnable replace = this::prestartCoreThread;
     try {
       work.run();
-    } catch (OutOfMemoryError e) {
+    } catch (OutOfMemoryError _) {
       FailStop.whenHeapAllows(replace);
     }
   }

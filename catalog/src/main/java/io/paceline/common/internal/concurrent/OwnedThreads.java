@@ -118,7 +118,7 @@ public final class OwnedThreads implements ThreadFactory {
           TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
         }
       }
-    } catch (InterruptedException e) {
+    } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }

@@ -116,7 +116,7 @@ public final class TaskLoop {
       }
       try {
         TimeUnit.NANOSECONDS.timedWait(this, waitNanos);
-      } catch (InterruptedException | OutOfMemoryError e) {
+      } catch (InterruptedException | OutOfMemoryError _) {
         // Only a shutdown ends the thread. An interrupt while the heap is full throws the error.
       }
     }

@@ -81,7 +81,7 @@ public final class FileProblem {
   private static String user() {
     try {
       return Files.getOwner(Path.of("/proc/self")).getName();
-    } catch (IOException | UnsupportedOperationException e) {
+    } catch (IOException | UnsupportedOperationException _) {
       return System.getProperty("user.name", "another user");
     }
   }

@@ -70,7 +70,7 @@ public final class ReloadingFile<T> implements Supplier<T> {
       T fallback, String what, Source<C> source, Parser<C, T> parser, LongSupplier nanoTime) {
     try {
       return new ReloadingFile<>(what, source, parser, nanoTime);
-    } catch (IOException e) {
+    } catch (IOException _) {
       return new ReloadingFile<>(
           what, source, parser, nanoTime, new Version<>(NO_CONTENT, fallback));
     }

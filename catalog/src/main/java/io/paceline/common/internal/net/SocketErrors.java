@@ -61,7 +61,7 @@ public final class SocketErrors {
       } catch (BindException inUse) {
         return message(failure).contains(systemText(inUse));
       }
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }
@@ -71,9 +71,9 @@ public final class SocketErrors {
     try (SocketChannel socket = SocketChannel.open()) {
       socket.bind(new InetSocketAddress(address, 0));
       return false;
-    } catch (BindException | UnsupportedAddressTypeException e) {
+    } catch (BindException | UnsupportedAddressTypeException _) {
       return true;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false;
     }
   }

@@ -56,7 +56,7 @@ public final class ConnectionSlots {
   /** Creates an instance with a fixed per-address limit. */
   public static ConnectionSlots withLimitPerAddress(
       HeapAccount heap, int connectionBytes, int maxPerAddress) {
-    return new ConnectionSlots(heap, connectionBytes, Integer.MAX_VALUE, free -> maxPerAddress);
+    return new ConnectionSlots(heap, connectionBytes, Integer.MAX_VALUE, _ -> maxPerAddress);
   }
 
   /**
@@ -83,7 +83,7 @@ public final class ConnectionSlots {
 
     sources.put(connection, source);
     charge();
-    bySource.computeIfAbsent(source, absent -> new HashSet<>()).add(connection);
+    bySource.computeIfAbsent(source, _ -> new HashSet<>()).add(connection);
     return true;
   }
 

@@ -105,7 +105,7 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
       signature.initVerify(certificate.getPublicKey());
       signature.update(certificate.getEncoded());
       return signature.verify(signed);
-    } catch (InvalidKeyException | SignatureException e) {
+    } catch (InvalidKeyException | SignatureException _) {
       return false; // the algorithms or key sizes differ
     }
   }

@@ -60,7 +60,7 @@ public final class Hosts {
       // The brackets prevent a DNS lookup, even if the literal is malformed.
       var _ = InetAddress.getByName("[" + address.group(1) + "]");
       return true;
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       return false;
     }
   }

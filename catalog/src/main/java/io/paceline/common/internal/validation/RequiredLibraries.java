@@ -41,7 +41,7 @@ public final class RequiredLibraries {
     try {
       var _ = type.get();
       return true;
-    } catch (NoClassDefFoundError e) {
+    } catch (NoClassDefFoundError _) {
       return false;
     }
   }
@@ -71,7 +71,7 @@ public final class RequiredLibraries {
     try {
       var _ = load("org.xbill.DNS.ExtendedErrorCodeOption"); // added in 3.4.0
       return this;
-    } catch (ClassNotFoundException e) {
+    } catch (ClassNotFoundException _) {
       throw tooOld("dnsjava:dnsjava 3.4.0");
     }
   }
@@ -82,7 +82,7 @@ public final class RequiredLibraries {
     try {
       var _ = load("com.google.gson.stream.JsonReader").getMethod("getNestingLimit");
       return this;
-    } catch (ReflectiveOperationException e) {
+    } catch (ReflectiveOperationException _) {
       throw tooOld("com.google.code.gson:gson 2.13.1");
     }
   }
@@ -145,7 +145,7 @@ public final class RequiredLibraries {
   public static void requireHostResolver() {
     try {
       var _ = InetAddress.getByName("localhost");
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       // The lookup failed, but we only care that the resolver loaded.
     } catch (ServiceConfigurationError e) {
       throw new IllegalStateException(

@@ -40,10 +40,10 @@ public final class SingleNodeCluster implements ClusterView, AutoCloseable {
       NodeEntry node, Supplier<ServiceCatalog> aliased, Consumer<ServiceInstance> validator) {
     Map<String, String> tags = Map.of(ClusterMember.ACCESS_TAG, node.dc());
     self = new ClusterMember(node.name(), tags, ClusterMember.Status.ALIVE);
-    prober = new NettyProber(node.name(), address -> true);
+    prober = new NettyProber(node.name(), _ -> true);
     var owner = new InMemoryBackend(node, published, aliased, validator);
     registry = LocalRegistry.of(node.name(), owner, prober);
-    prober.failStop().onFailure(reason -> close());
+    prober.failStop().onFailure(_ -> close());
   }
 
   /** Returns what closes the registry if the thread of its network checks ends. */

@@ -108,7 +108,7 @@ public record CheckJson(
     try {
       return new RawJson(
           Definition.normalize(ConsulJson.parseRequest(Bytes.utf8(definition))).toString());
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return RawJson.EMPTY_OBJECT;
     }
   }

@@ -77,7 +77,7 @@ final class LenientAdapters implements TypeAdapterFactory {
   private static @Nullable Long nextLong(JsonReader in) throws IOException {
     try {
       return new BigDecimal(in.nextString()).longValueExact();
-    } catch (ArithmeticException | NumberFormatException e) {
+    } catch (ArithmeticException | NumberFormatException _) {
       return null;
     }
   }
@@ -140,7 +140,7 @@ final class LenientAdapters implements TypeAdapterFactory {
         ((List<@Nullable Object>) value).replaceAll(item -> completed(item, shape.element()));
       } else if (shape.type() == Map.class) {
         ((Map<?, @Nullable Object>) value)
-            .replaceAll((key, item) -> completed(item, shape.element()));
+            .replaceAll((_, item) -> completed(item, shape.element()));
       }
       return value;
     }

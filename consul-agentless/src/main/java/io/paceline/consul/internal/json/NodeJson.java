@@ -50,7 +50,7 @@ public record NodeJson(
       String address, Map<String, String> configured) {
     Map<String, String> addresses = new TreeMap<>(configured);
     for (String network : List.of("lan", "wan")) {
-      String tagged = addresses.computeIfAbsent(network, absent -> address);
+      String tagged = addresses.computeIfAbsent(network, _ -> address);
       String family = AddressFamily.of(tagged);
       if (!family.isEmpty()) {
         addresses.putIfAbsent(network + "_" + family, tagged);

@@ -181,7 +181,7 @@ public final class ServiceMeta {
   private static Optional<Duration> duration(@Nullable String text) {
     try {
       return Optional.ofNullable(text).map(Duration::parse).filter(d -> !d.isNegative());
-    } catch (DateTimeParseException e) {
+    } catch (DateTimeParseException _) {
       return Optional.empty();
     }
   }

@@ -74,7 +74,7 @@ final class LeaderFirstReads {
             result.complete(Optional.empty());
           }
         },
-        e -> result.complete(Optional.empty()));
+        _ -> result.complete(Optional.empty()));
     return result.whenEnded(timeout::close);
   }
 
@@ -99,6 +99,6 @@ final class LeaderFirstReads {
               response.discard();
               end.run();
             },
-            e -> end.run());
+            _ -> end.run());
   }
 }

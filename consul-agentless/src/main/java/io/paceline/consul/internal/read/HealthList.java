@@ -42,7 +42,7 @@ final class HealthList {
         return Optional.of(list);
       }
       return Optional.empty();
-    } catch (JsonParseException e) {
+    } catch (JsonParseException _) {
       return Optional.empty();
     }
   }

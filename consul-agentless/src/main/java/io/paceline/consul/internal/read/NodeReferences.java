@@ -14,8 +14,7 @@ final class NodeReferences {
   void replace(List<NodeEntry> before, List<NodeEntry> now) {
     now.forEach(node -> counts.merge(keyOf(node), 1, Integer::sum));
     before.forEach(
-        node ->
-            counts.computeIfPresent(keyOf(node), (key, count) -> count == 1 ? null : count - 1));
+        node -> counts.computeIfPresent(keyOf(node), (_, count) -> count == 1 ? null : count - 1));
   }
 
   boolean contains(NodeEntry node) {

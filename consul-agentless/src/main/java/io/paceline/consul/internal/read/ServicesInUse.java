@@ -105,7 +105,7 @@ final class ServicesInUse {
    */
   private void makeRoom(long nowNanos) {
     record Rank(String name, long count, long recencyNanos) {}
-    forget(any -> true, idle);
+    forget(_ -> true, idle);
     List<Rank> ranks = new ArrayList<>();
     lookups.forEach(
         (name, usage) -> ranks.add(new Rank(name, usage.count.sum(), usage.lastNanos - nowNanos)));
@@ -146,12 +146,12 @@ final class ServicesInUse {
   }
 
   void onUnwatch(String name) {
-    watches.computeIfPresent(name, (key, count) -> count == 1 ? null : count - 1);
+    watches.computeIfPresent(name, (_, count) -> count == 1 ? null : count - 1);
   }
 
   /** Returns a snapshot of all tracked names, possibly including {@link #ALL}. */
   Set<String> names() {
-    forget(any -> true, idle);
+    forget(_ -> true, idle);
     Set<String> names = new TreeSet<>(watches.keySet());
     names.addAll(lookups.keySet());
     return names;

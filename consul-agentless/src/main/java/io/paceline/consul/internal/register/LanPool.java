@@ -47,7 +47,7 @@ final class LanPool {
                     servers
                         .sendTo(server, MEMBERS)
                         .map(response -> findIn(response, name))
-                        .recover(silent -> DriverFuture.of(Optional.empty())))
+                        .recover(_ -> DriverFuture.of(Optional.empty())))
             .toList();
     DriverFuture<Optional<PoolMemberJson>> found = DriverFuture.of(Optional.empty());
     for (DriverFuture<Optional<PoolMemberJson>> answer : answers) {

@@ -50,7 +50,7 @@ final class NodeLiveness {
    */
   DriverFuture<Boolean> mayHoldSessions() {
     return sessionBacked
-        ? readChecks().map(check::isAliveIn).recover(e -> DriverFuture.of(true))
+        ? readChecks().map(check::isAliveIn).recover(_ -> DriverFuture.of(true))
         : DriverFuture.of(true);
   }
 
@@ -59,7 +59,7 @@ final class NodeLiveness {
     return session
         .open()
         .then(this::ensurePassing)
-        .then(done -> sessionBacked ? DriverFuture.done() : session.replaceIfOutdated());
+        .then(_ -> sessionBacked ? DriverFuture.done() : session.replaceIfOutdated());
   }
 
   /** Returns whether the check followed the session when the node last turned alive. */
@@ -84,12 +84,12 @@ final class NodeLiveness {
    */
   private DriverFuture<Done> turnPassing(boolean sessionIsNew) {
     if (sessionBacked && !sessionIsNew) {
-      return session.destroy().then(done -> session.open()).then(isNew -> ensurePassing(true));
+      return session.destroy().then(_ -> session.open()).then(_ -> ensurePassing(true));
     }
     check.setPassing(true);
     return client
         .writeNode(check, null)
-        .then(done -> readChecks())
+        .then(_ -> readChecks())
         .map(
             found -> {
               sessionBacked = check.followsSessionIn(found);

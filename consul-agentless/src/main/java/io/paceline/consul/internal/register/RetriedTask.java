@@ -56,7 +56,7 @@ final class RetriedTask {
   /** Does the work. The caller passes a failure to {@link #retryAfter}. */
   DriverFuture<Done> run() {
     return DriverFuture.done()
-        .then(start -> work.get())
+        .then(_ -> work.get())
         .thenRun(
             () -> {
               backoff.reset();

@@ -40,7 +40,7 @@ public final class WillKey {
   public DriverFuture<Done> deleteIfReleased() {
     return servers
         .sendTo(servers.current(), ifReleased().withDeadline(CLEANUP_DEADLINE))
-        .handle(deleted -> DriverFuture.done(), heldMissingOrDenied -> DriverFuture.done());
+        .handle(_ -> DriverFuture.done(), _ -> DriverFuture.done());
   }
 
   ConsulRequest read() {
@@ -60,7 +60,7 @@ public final class WillKey {
   }
 
   private DriverFuture<Done> send(TxnOpJson operation) {
-    return servers.send(transaction(List.of(operation))).map(response -> Done.DONE);
+    return servers.send(transaction(List.of(operation))).map(_ -> Done.DONE);
   }
 
   private ConsulRequest transaction(List<TxnOpJson> operations) {

@@ -63,7 +63,7 @@ final class Claims {
     long firstProbe = firstProbe(now);
     for (Publication publication : wanted.values()) {
       byPublication
-          .computeIfAbsent(publication.name(), name -> index(new Claim(publication, firstProbe)))
+          .computeIfAbsent(publication.name(), _ -> index(new Claim(publication, firstProbe)))
           .update(publication);
     }
   }

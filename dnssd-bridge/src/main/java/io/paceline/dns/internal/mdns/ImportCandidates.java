@@ -125,7 +125,7 @@ final class ImportCandidates {
         ServiceEntry entry = entries.get(i);
         String id = entry.instance().id();
         if (!Origin.Kind.MDNS.marks(entry.instance())) {
-          originals.computeIfAbsent(labels.get(i), first -> new ArrayList<>()).add(entry);
+          originals.computeIfAbsent(labels.get(i), _ -> new ArrayList<>()).add(entry);
         } else if (RendezvousRank.of(node, id, List.of(entry.node().name())) > 0) {
           importedByPeer.add(id);
         }

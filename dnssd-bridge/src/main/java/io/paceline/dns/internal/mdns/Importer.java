@@ -104,7 +104,7 @@ final class Importer {
       started.add(
           register(instance, present)
               .whenComplete(
-                  (done, failure) -> {
+                  (_, failure) -> {
                     if (failure != null) {
                       failures.put(instance, failure.toString());
                     }
@@ -114,7 +114,7 @@ final class Importer {
     unwanted.keySet().forEach(id -> started.add(registry.deregister(id)));
     changes =
         CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new))
-            .whenComplete((done, failure) -> report(failures));
+            .whenComplete((_, _) -> report(failures));
   }
 
   private Map<String, ServiceInstance> imports() {

@@ -80,7 +80,7 @@ record LinkRecord(Name name, int type, Bytes data, @Nullable Name target) {
   Optional<InetAddress> address() {
     try {
       return Optional.of(InetAddress.getByAddress(data.toByteArray()));
-    } catch (UnknownHostException wrongLength) {
+    } catch (UnknownHostException _) {
       return Optional.empty();
     }
   }

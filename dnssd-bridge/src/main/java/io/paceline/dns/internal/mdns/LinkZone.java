@@ -28,7 +28,7 @@ final class LinkZone {
     Map<Integer, List<LinkRecord>> sets = new LinkedHashMap<>();
     for (LinkRecord record : claim.records()) {
       if (record.isUnique()) {
-        sets.computeIfAbsent(record.type(), type -> new ArrayList<>()).add(record);
+        sets.computeIfAbsent(record.type(), _ -> new ArrayList<>()).add(record);
       } else if (!byRecord.containsKey(record)) {
         add(new RecordGroup(record));
       }
@@ -42,7 +42,7 @@ final class LinkZone {
   }
 
   private void add(RecordGroup group) {
-    byName.computeIfAbsent(group.first().name(), name -> new ArrayList<>()).add(group);
+    byName.computeIfAbsent(group.first().name(), _ -> new ArrayList<>()).add(group);
     group.records().forEach(record -> byRecord.put(record, group));
   }
 

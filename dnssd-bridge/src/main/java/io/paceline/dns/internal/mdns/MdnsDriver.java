@@ -162,7 +162,7 @@ public final class MdnsDriver implements AutoCloseable {
   }
 
   private void addLink(LinkLocator locator) {
-    MdnsLink.PacketListener browsing = links.isEmpty() ? this::onPacket : (from, message) -> {};
+    MdnsLink.PacketListener browsing = links.isEmpty() ? this::onPacket : (_, _) -> {};
     links.add(new MdnsLink(locator, selector, this::now, browsing));
   }
 
@@ -239,7 +239,7 @@ public final class MdnsDriver implements AutoCloseable {
           selector.select(
               key -> ((Runnable) key.attachment()).run(), Math.max(1, deadline - now()));
           deadline = runTimers();
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
           deadline = now() + POLL_MILLIS; // logging would fail too, and end this thread
           changed = true; // the error may have interrupted a publish pass
         } catch (RuntimeException | Error e) {

@@ -127,7 +127,7 @@ final class MdnsLink implements AutoCloseable {
       MdnsMessage message = MdnsMessage.parse(packet);
       responder.onMessage(now, from, message);
       listener.onPacket(from, message);
-    } catch (WireParseException e) {
+    } catch (WireParseException _) {
       if (malformedLogs.isNew(System.nanoTime())) {
         log.warn(
             "dropped a malformed mDNS packet from {}; if its services are missing, update its software",

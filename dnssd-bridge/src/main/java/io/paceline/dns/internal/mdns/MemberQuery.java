@@ -78,7 +78,7 @@ final class MemberQuery {
       DatagramPacket packet = new DatagramPacket(buffer, buffer.length);
       try {
         socket.receive(packet);
-      } catch (SocketTimeoutException e) {
+      } catch (SocketTimeoutException _) {
         return;
       }
       if (packet.getPort() == MdnsMessage.PORT && isOnLink(packet.getAddress().getAddress())) {
@@ -92,7 +92,7 @@ final class MemberQuery {
     List<LinkRecord> records;
     try {
       records = MdnsMessage.parse(packet).entries().stream().map(Entry::record).toList();
-    } catch (WireParseException e) {
+    } catch (WireParseException _) {
       return;
     }
     for (LinkRecord srv : records) {

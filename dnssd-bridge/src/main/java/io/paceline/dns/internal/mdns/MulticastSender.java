@@ -92,7 +92,7 @@ final class MulticastSender {
   }
 
   void unicast(long now, PacketSource to, List<RecordGroup> answers) {
-    send(answers, group -> true, packet -> sendLimited(now, to, packet));
+    send(answers, _ -> true, packet -> sendLimited(now, to, packet));
   }
 
   /** Responds to a conventional resolver, which expects NODATA instead of an NSEC record. */

@@ -48,7 +48,7 @@ public final class ResponseCache {
             .ticker(ticker)
             .expireAfterWrite(MAX_AGE)
             .maximumWeight(heap.limit())
-            .weigher((Key key, Entry entry) -> entry.found.heapBytes())
+            .weigher((Key _, Entry entry) -> entry.found.heapBytes())
             .build();
   }
 

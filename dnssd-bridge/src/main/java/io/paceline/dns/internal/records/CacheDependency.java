@@ -38,7 +38,7 @@ public interface CacheDependency {
 
   /** Returns a dependency that ignores the catalog and expires at the given time. */
   static CacheDependency until(long epochMillis) {
-    return of(catalog -> true, epochMillis);
+    return of(_ -> true, epochMillis);
   }
 
   /** Returns a copy of the dependency that expires at the given time. */

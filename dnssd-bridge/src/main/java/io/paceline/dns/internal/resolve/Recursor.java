@@ -241,7 +241,7 @@ public final class Recursor {
           response.getHeader().getID() == ((query[0] & 0xff) << 8 | (query[1] & 0xff))
               && question.equals(response.getQuestion());
       return same ? response : null;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return null;
     }
   }

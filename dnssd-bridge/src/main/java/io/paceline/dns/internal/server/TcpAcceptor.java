@@ -85,7 +85,7 @@ final class TcpAcceptor extends ChannelInboundHandlerAdapter {
       return;
     }
     counters.connections.increment();
-    channel.closeFuture().addListener(closed -> slots.release(connection));
+    channel.closeFuture().addListener(_ -> slots.release(connection));
     channel.pipeline().addLast(connection);
     serve(channel, loop, ctx.alloc());
   }

@@ -102,7 +102,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
     if (sockets.isEmpty()) {
       query.release();
     } else {
-      sockets.getFirst().addListener(bound -> respond(sockets.getFirst(), query));
+      sockets.getFirst().addListener(_ -> respond(sockets.getFirst(), query));
     }
   }
 
@@ -150,7 +150,7 @@ final class WildcardSockets extends ChannelInboundHandlerAdapter {
     }
     List<ChannelFuture> begun = bind.apply(address);
     open.put(key, begun);
-    begun.getFirst().addListener(done -> onBound(key, begun.getFirst()));
+    begun.getFirst().addListener(_ -> onBound(key, begun.getFirst()));
     return begun;
   }
 

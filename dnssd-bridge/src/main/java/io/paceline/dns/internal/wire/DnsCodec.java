@@ -96,7 +96,7 @@ public final class DnsCodec {
         }
       }
       return null;
-    } catch (IOException malformed) {
+    } catch (IOException _) {
       return null;
     }
   }

@@ -54,7 +54,7 @@ record AddressRecords(Name owner, IpAddress ip, long ttl, boolean addsOtherFamil
     }
     try {
       return Name.fromString(text, Name.root);
-    } catch (TextParseException e) {
+    } catch (TextParseException _) {
       return null;
     }
   }

@@ -155,7 +155,7 @@ final class BrowsingNames {
   private @Nullable NameRecords service(
       List<String> labels, ServiceType type, Domain domain, Lookup lookup) {
     return switch (labels.size()) {
-      case 2 -> pointers(type, domain, lookup, entry -> true);
+      case 2 -> pointers(type, domain, lookup, _ -> true);
       case 3 -> instance(labels.get(0), type, domain, lookup);
       case 4 ->
           Names.equal(labels.get(1), SUBTYPE)

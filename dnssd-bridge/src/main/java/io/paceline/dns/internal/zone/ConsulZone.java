@@ -176,7 +176,7 @@ final class ConsulZone implements Zone {
     String service = name.labels().get(0).substring(1);
     String tag = name.labels().get(1).substring(1);
     if (Names.equal(tag, Transport.TCP.label())) {
-      return withoutAddresses(select(name, lookup, service, entry -> true));
+      return withoutAddresses(select(name, lookup, service, _ -> true));
     }
     Predicate<ServiceEntry> wanted =
         Names.equal(tag, Transport.UDP.label()) ? UDP : ServiceFilter.tag(tag);
@@ -193,7 +193,7 @@ final class ConsulZone implements Zone {
 
   private @Nullable NameRecords tagged(ConsulName name, Lookup lookup, String service, String tag) {
     if (tag.isEmpty()) {
-      return select(name, lookup, service, entry -> true);
+      return select(name, lookup, service, _ -> true);
     }
     NameRecords found = select(name, lookup, service, ServiceFilter.tag(tag));
     if (found != null) {
@@ -248,7 +248,7 @@ final class ConsulZone implements Zone {
 
     @Override
     public MatchingInstances instances(String service) {
-      return candidates(queried, lookup, service, entry -> true);
+      return candidates(queried, lookup, service, _ -> true);
     }
 
     @Override

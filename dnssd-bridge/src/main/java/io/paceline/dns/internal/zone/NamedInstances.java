@@ -63,9 +63,8 @@ final class NamedInstances {
         return new NamedInstances(instances.get());
       }
       return byView
-          .get(view, first -> new ConcurrentHashMap<>())
-          .computeIfAbsent(
-              Names.lowerCase(datacenter), first -> new NamedInstances(instances.get()));
+          .get(view, _ -> new ConcurrentHashMap<>())
+          .computeIfAbsent(Names.lowerCase(datacenter), _ -> new NamedInstances(instances.get()));
     }
   }
 }

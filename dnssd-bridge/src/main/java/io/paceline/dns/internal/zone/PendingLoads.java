@@ -73,9 +73,9 @@ public final class PendingLoads {
     var result =
         (CompletableFuture<T>)
             forwarded.computeIfAbsent(
-                key, first -> ask.apply(catalog.source().forwardedLookups().orElseThrow()));
+                key, _ -> ask.apply(catalog.source().forwardedLookups().orElseThrow()));
     if (!result.isDone()) {
-      await(key.toString(), result.handle((value, failure) -> null));
+      await(key.toString(), result.handle((_, _) -> null));
     }
     return result;
   }

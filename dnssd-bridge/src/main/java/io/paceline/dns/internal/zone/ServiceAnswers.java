@@ -152,8 +152,8 @@ public final class ServiceAnswers {
       return List.of();
     }
     List<Query> queries = new ArrayList<>();
-    queries.add(new Query(List.of(service), "A, AAAA, SRV, TXT", entry -> true));
-    queries.add(new Query(List.of("_" + service, "_tcp"), "SRV, TXT, PTR", entry -> true));
+    queries.add(new Query(List.of(service), "A, AAAA, SRV, TXT", _ -> true));
+    queries.add(new Query(List.of("_" + service, "_tcp"), "SRV, TXT, PTR", _ -> true));
     if (view.entries().stream().anyMatch(entry -> entry.instance().transport() == Transport.UDP)) {
       queries.add(new Query(List.of("_" + service, "_udp"), "SRV, TXT, PTR", ConsulZone.UDP));
     }

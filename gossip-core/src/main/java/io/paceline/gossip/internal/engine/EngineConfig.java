@@ -28,7 +28,7 @@ public abstract class EngineConfig {
         .tags(OrderedMap.copyOf(tags))
         .swim(swim)
         .serf(SerfConfig.DEFAULT)
-        .allowList(ip -> true)
+        .allowList(_ -> true)
         .authenticated(false)
         .takenPort(OptionalInt.empty())
         .lastEpoch(0)

@@ -58,8 +58,8 @@ final class HeldMessages {
 
   private Hold begin(long nowNanos, String sender) {
     Hold hold = new Hold();
-    hold.timers.add(timers.at(nowNanos + MAX_DELAY.toNanos(), now -> expire(hold)));
-    hold.timers.add(timers.at(nowNanos + DELAY_PERIOD.toNanos(), now -> release(sender)));
+    hold.timers.add(timers.at(nowNanos + MAX_DELAY.toNanos(), _ -> expire(hold)));
+    hold.timers.add(timers.at(nowNanos + DELAY_PERIOD.toNanos(), _ -> release(sender)));
     return hold;
   }
 

@@ -256,9 +256,7 @@ final class SeedDialer {
     target.dialed = true;
     target.dialedNanos = nowNanos;
     serf.join(
-        nowNanos,
-        target.address,
-        (now, failure, listed) -> onPushPullDone(target, failure, listed));
+        nowNanos, target.address, (_, failure, listed) -> onPushPullDone(target, failure, listed));
   }
 
   private long pauseNanos(Target target, boolean urgent) {

@@ -44,9 +44,9 @@ final class AckTracker {
     waiting.put(token, ofPeers);
     return driver
         .commands(List.of(new Command.AwaitAcks(token)))
-        .thenCompose(begun -> catalog.delivered())
-        .thenCompose(delivered -> ofPeers)
-        .whenCompleteAsync((outcome, failure) -> waiting.remove(token), SharedThreads.EXECUTOR);
+        .thenCompose(_ -> catalog.delivered())
+        .thenCompose(_ -> ofPeers)
+        .whenCompleteAsync((_, _) -> waiting.remove(token), SharedThreads.EXECUTOR);
   }
 
   void onAcknowledged(long token, Acknowledgements outcome) {

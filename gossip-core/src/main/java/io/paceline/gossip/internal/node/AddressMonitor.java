@@ -83,7 +83,7 @@ final class AddressMonitor implements AutoCloseable {
     if (isAutomatic()) {
       HostAddress host = host(allowed);
       Optional<InetAddress> first = automatic.first(host, seeds, others);
-      isFirstAddressPending = first.isEmpty() && !host(any -> true).isRoutable();
+      isFirstAddressPending = first.isEmpty() && !host(_ -> true).isRoutable();
       InetAddress loopback = LocalAddress.loopback(port).getAddress();
       if (first.isEmpty() && !isFirstAddressPending) {
         throw new IOException(

@@ -49,7 +49,7 @@ record ForbiddenChecks(NodeStore store, Predicate<? super InetAddress> allowed) 
   private boolean isForbidden(String host) {
     try {
       return Stream.of(InetAddress.getAllByName(host)).noneMatch(allowed);
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       return false; // the check fails whatever is allowed
     }
   }

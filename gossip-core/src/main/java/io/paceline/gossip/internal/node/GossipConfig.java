@@ -71,8 +71,8 @@ public abstract class GossipConfig {
         .allow(List.of())
         .compression(true)
         .agent(false)
-        .checkTargets(address -> true)
-        .serviceValidator(instance -> {});
+        .checkTargets(_ -> true)
+        .serviceValidator(_ -> {});
   }
 
   /** Returns a builder with timings tuned for development and testing on a single host. */

@@ -172,7 +172,7 @@ final class GossipConfigRules {
         }
       }
       return true;
-    } catch (IOException e) {
+    } catch (IOException _) {
       return false; // not resolvable yet
     }
   }

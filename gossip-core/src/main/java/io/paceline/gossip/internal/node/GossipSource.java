@@ -97,7 +97,7 @@ final class GossipSource implements SnapshotSource {
     if (isHere && probesRequested.add(member)) {
       driver
           .commands(List.of(new Command.Probe(member)))
-          .whenComplete((done, closed) -> probesRequested.remove(member));
+          .whenComplete((_, _) -> probesRequested.remove(member));
     }
   }
 

@@ -112,7 +112,7 @@ final class NodeCatalog implements AutoCloseable {
         List<ServiceInstance> registered, List<String> deregistered) {
       return driver
           .commands(List.of(new Command.Reserve(registered, deregistered)))
-          .thenApply(ok -> new EngineReservation());
+          .thenApply(_ -> new EngineReservation());
     }
 
     @Override

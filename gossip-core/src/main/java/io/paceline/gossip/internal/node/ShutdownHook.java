@@ -24,7 +24,7 @@ public final class ShutdownHook {
   public void remove() {
     try {
       Runtime.getRuntime().removeShutdownHook(thread);
-    } catch (IllegalStateException exiting) {
+    } catch (IllegalStateException _) {
       // The JVM is already shutting down.
     }
   }

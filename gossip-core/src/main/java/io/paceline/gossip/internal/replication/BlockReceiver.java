@@ -177,7 +177,7 @@ final class BlockReceiver {
       long graceNanos = refused.contains(log.owner()) ? REFUSED_GAP_GRACE_NANOS : GAP_GRACE_NANOS;
       String owner = log.owner();
       timers.at(
-          nowNanos + Math.max(graceNanos, outbox.roundTripNanos(sender)), now -> repairGap(owner));
+          nowNanos + Math.max(graceNanos, outbox.roundTripNanos(sender)), _ -> repairGap(owner));
     }
   }
 
@@ -213,7 +213,7 @@ final class BlockReceiver {
         return;
       }
       byOwner
-          .computeIfAbsent(block.owner(), owner -> new ArrayList<>())
+          .computeIfAbsent(block.owner(), _ -> new ArrayList<>())
           .add(new Received(nowNanos, block));
       count++;
       bytes += BlockPacker.bytes(block);

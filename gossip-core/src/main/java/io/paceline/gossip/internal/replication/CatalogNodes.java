@@ -45,7 +45,7 @@ final class CatalogNodes {
         .filter(visible -> !visible.name().equals(node.name()))
         .ifPresent(
             visible ->
-                spellings.computeIfAbsent(key, k -> new TreeMap<>()).put(visible.name(), visible));
+                spellings.computeIfAbsent(key, _ -> new TreeMap<>()).put(visible.name(), visible));
     NavigableMap<String, NodeEntry> all = spellings.get(key);
     if (all == null) {
       builder.putNode(node);

@@ -253,7 +253,7 @@ public final class CatalogProtocol {
       } else {
         onMessage(nowNanos, from, message);
       }
-    } catch (WireFormatException e) {
+    } catch (WireFormatException _) {
       counters.increment(CatalogCounter.MALFORMED);
     }
     return Bytes.EMPTY;

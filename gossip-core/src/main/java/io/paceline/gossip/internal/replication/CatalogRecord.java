@@ -44,7 +44,7 @@ record CatalogRecord(
       return isTombstone() || instance != null
           ? this
           : new CatalogRecord(id, version, body(), RecordCodec.decode(owner, id, body()));
-    } catch (WireFormatException e) {
+    } catch (WireFormatException _) {
       return this;
     }
   }

@@ -48,7 +48,7 @@ final class DigestChecksums {
     int index = HashRange.ALL.partOf(hash);
     HashRange part = HashRange.ALL.part(index);
     sums[index] += checksum;
-    sumsOfParts.computeIfAbsent(part, range -> new long[HashRange.PARTS])[part.partOf(hash)] +=
+    sumsOfParts.computeIfAbsent(part, _ -> new long[HashRange.PARTS])[part.partOf(hash)] +=
         checksum;
   }
 

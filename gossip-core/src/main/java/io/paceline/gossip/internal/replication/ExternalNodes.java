@@ -42,7 +42,7 @@ final class ExternalNodes {
     String node = Names.lowerCase(entry.node().name());
     String id = entry.instance().id();
     NavigableMap<Claim, ServiceEntry> claims =
-        byNode.computeIfAbsent(node, name -> new TreeMap<>(Claim.ORDER));
+        byNode.computeIfAbsent(node, _ -> new TreeMap<>(Claim.ORDER));
     ServiceEntry before = effectiveEntry(claims, id);
     claims.put(new Claim(id, owner), entry);
     publish(before, effectiveEntry(claims, id));

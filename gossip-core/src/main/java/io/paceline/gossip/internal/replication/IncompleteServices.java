@@ -113,8 +113,7 @@ final class IncompleteServices {
           new Key(Kind.SILENT, member),
           lost.stream(),
           causeAt(sinceNanos).partial(sinceNanos, member + " has stopped responding"));
-      silentUntil.put(
-          member, timers.at(sinceNanos + SILENT_FOR.toNanos(), now -> endSilent(member)));
+      silentUntil.put(member, timers.at(sinceNanos + SILENT_FOR.toNanos(), _ -> endSilent(member)));
     }
   }
 
@@ -163,9 +162,9 @@ final class IncompleteServices {
 
   private void add(Key cause, Stream<String> names, Freshness freshness) {
     List<String> services = names.map(Names::lowerCase).distinct().toList();
-    byCause.computeIfAbsent(cause, first -> new TreeSet<>()).addAll(services);
+    byCause.computeIfAbsent(cause, _ -> new TreeSet<>()).addAll(services);
     for (String service : services) {
-      var causes = byService.computeIfAbsent(service, name -> new TreeMap<>(Key.ORDER));
+      var causes = byService.computeIfAbsent(service, _ -> new TreeMap<>(Key.ORDER));
       causes.put(cause, freshness);
       publish(service, causes);
     }

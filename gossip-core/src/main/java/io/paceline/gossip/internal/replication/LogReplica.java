@@ -50,7 +50,7 @@ final class LogReplica {
   record Decoded(LogBlock block, long heapGrowth) {}
 
   private static final int EMPTY_HEAP_BYTES = 600;
-  private static final ChangeListener NO_LISTENER = (before, after) -> {};
+  private static final ChangeListener NO_LISTENER = (_, _) -> {};
 
   private final String owner;
   private final long hash;

@@ -129,7 +129,7 @@ public final class RecordCodec {
         throw new WireFormatException(Reason.INVALID_VALUE, "record without a service");
       }
       return builder.build();
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw new WireFormatException(Reason.INVALID_VALUE, "record with an invalid field");
     }
   }

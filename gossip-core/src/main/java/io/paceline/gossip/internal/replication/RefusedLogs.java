@@ -204,7 +204,7 @@ final class RefusedLogs {
     long retryAtNanos = nowNanos + CatalogLimits.REFUSAL_NANOS;
     byOwner.computeIfPresent(
         first.owner(),
-        (name, last) -> new Refusal(last.state, retryAtNanos, last.freshness, last.services));
+        (_, last) -> new Refusal(last.state, retryAtNanos, last.freshness, last.services));
   }
 
   void onMerged(LogReplica log) {

@@ -35,6 +35,6 @@ final class RefusedMembers {
       view.membersFreshness(
           FreshnessCause.LIMIT.partial(nowNanos, "the members exceed a limit of this node"));
     }
-    expiry = timers.at(nowNanos + QUIET_NANOS, now -> view.membersFreshness(Freshness.CURRENT));
+    expiry = timers.at(nowNanos + QUIET_NANOS, _ -> view.membersFreshness(Freshness.CURRENT));
   }
 }

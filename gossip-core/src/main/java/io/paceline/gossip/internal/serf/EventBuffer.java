@@ -62,8 +62,7 @@ final class EventBuffer {
     if (message.lTime() < floor || message.lTime() < clock - SLOTS) {
       return Verdict.OLD;
     }
-    Map<Content, Long> slot =
-        byTime.computeIfAbsent(message.lTime(), first -> new LinkedHashMap<>(2));
+    Map<Content, Long> slot = byTime.computeIfAbsent(message.lTime(), _ -> new LinkedHashMap<>(2));
     Content event = new Content(message.name(), message.payload());
     if (slot.containsKey(event)) {
       return Verdict.DUPLICATE;

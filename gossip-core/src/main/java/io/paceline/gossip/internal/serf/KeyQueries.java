@@ -95,7 +95,7 @@ final class KeyQueries {
   private static KeyResponse response(Bytes payload) {
     try {
       return SerfCodec.decodeKeyResponse(payload);
-    } catch (WireFormatException e) {
+    } catch (WireFormatException _) {
       return new KeyResponse(false, "malformed response", List.of(), "");
     }
   }
@@ -147,7 +147,7 @@ final class KeyQueries {
       keys.changeTime(query.lTime());
       apply(keys, operation, SerfCodec.decodeKeyRequest(query.payload()));
       return new KeyResponse(true, "", List.of(), "");
-    } catch (WireFormatException e) {
+    } catch (WireFormatException _) {
       return refused("malformed key request");
     } catch (IllegalArgumentException e) {
       return refused(String.valueOf(e.getMessage()));

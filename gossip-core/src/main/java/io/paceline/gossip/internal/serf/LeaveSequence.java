@@ -89,7 +89,7 @@ final class LeaveSequence {
 
   private void linger(long nowNanos) {
     long delayNanos = hasPeers.getAsBoolean() ? propagateDelay.toNanos() : 0;
-    swim.timers().at(nowNanos + delayNanos, now -> finished.run());
+    swim.timers().at(nowNanos + delayNanos, _ -> finished.run());
   }
 
   private void await(

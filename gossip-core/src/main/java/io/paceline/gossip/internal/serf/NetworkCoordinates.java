@@ -52,7 +52,7 @@ final class NetworkCoordinates {
         members = peers.containsKey(peer) ? members : null;
         peers = peers.with(peer, coordinate);
       }
-    } catch (WireFormatException e) {
+    } catch (WireFormatException _) {
       drops.increment(SerfDrop.MALFORMED);
     }
   }

@@ -140,8 +140,8 @@ final class Queries {
         long nowNanos, QueryMessage query, Bytes direct, Consumer<Map<String, Bytes>> onFinished) {
       this.query = query;
       this.onFinished = onFinished;
-      this.resend = swim.timers().at(nowNanos + query.timeoutNanos() / 2, now -> resend(direct));
-      this.timeout = swim.timers().at(nowNanos + query.timeoutNanos(), now -> finish());
+      this.resend = swim.timers().at(nowNanos + query.timeoutNanos() / 2, _ -> resend(direct));
+      this.timeout = swim.timers().at(nowNanos + query.timeoutNanos(), _ -> finish());
     }
 
     /**

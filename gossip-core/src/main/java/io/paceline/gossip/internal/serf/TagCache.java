@@ -36,7 +36,7 @@ final class TagCache {
   private static Map<String, String> read(Bytes meta) {
     try {
       return SerfCodec.decodeTags(meta);
-    } catch (WireFormatException e) {
+    } catch (WireFormatException _) {
       return Map.of();
     }
   }

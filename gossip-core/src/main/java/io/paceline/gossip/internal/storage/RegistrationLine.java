@@ -121,7 +121,7 @@ record RegistrationLine(StoredService service, boolean isWhole) {
   private static Optional<HealthCheck> check(Map<String, String> definition) {
     try {
       return Optional.of(HealthCheck.of(definition));
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       return Optional.empty();
     }
   }

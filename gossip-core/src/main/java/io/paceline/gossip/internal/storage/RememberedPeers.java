@@ -64,7 +64,7 @@ final class RememberedPeers {
       unseen.clear();
       left = false;
     }
-    unseen.replaceAll((name, peer) -> peer.lastSeen().isEmpty() ? peer.lastSeenAt(now) : peer);
+    unseen.replaceAll((_, peer) -> peer.lastSeen().isEmpty() ? peer.lastSeenAt(now) : peer);
     List<RememberedPeer> all = new ArrayList<>();
     Map<String, Instant> failed = new LinkedHashMap<>();
     for (Member peer : peers) {

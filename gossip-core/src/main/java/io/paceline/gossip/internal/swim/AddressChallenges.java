@@ -52,7 +52,7 @@ final class AddressChallenges {
     if (tcp) {
       ping.sendTcp();
     }
-    ping.whenAcked((now, from, ack) -> end(now, ping, ack, outcome));
+    ping.whenAcked((now, _, ack) -> end(now, ping, ack, outcome));
     long overTcpNanos = 2 * pings.roundTrips().timeoutNanos(name);
     ping.timeoutAt(
         nowNanos + Math.max(waitNanos, overTcpNanos), now -> end(now, ping, null, outcome));

@@ -110,7 +110,7 @@ final class BlockedProtocolDetector {
     Check check =
         new Check(peer, pings.addForAddress(member.name(), peer), nowNanos + waitNanos, moves);
     running++;
-    check.ping.whenAcked((now, from, ack) -> onAck(now, check, from == null));
+    check.ping.whenAcked((now, from, _) -> onAck(now, check, from == null));
     check.ping.whenStreamEnded(now -> onStreamEnded(now, check));
     check.ping.sendTcp();
     pingAgain(nowNanos, check);
@@ -169,7 +169,7 @@ final class BlockedProtocolDetector {
   private void onStreamEnded(long nowNanos, Check check) {
     if (!check.tcpAcked) {
       long waitNanos = context.config.probe().interval().toNanos();
-      context.timers.at(nowNanos + waitNanos, now -> check.ping.sendTcp());
+      context.timers.at(nowNanos + waitNanos, _ -> check.ping.sendTcp());
     }
   }
 
@@ -187,7 +187,7 @@ final class BlockedProtocolDetector {
     } else {
       fallback.unblock(check.peer);
       long pauseNanos = PAUSE_PROBE_INTERVALS * context.config.probe().interval().toNanos();
-      scheduleUnlessMoved(nowNanos + pauseNanos, now -> forget(check.peer));
+      scheduleUnlessMoved(nowNanos + pauseNanos, _ -> forget(check.peer));
     }
   }
 

@@ -175,8 +175,8 @@ final class CrashDetector {
      * listening socket still accepts connections.
      */
     void begin(long nowNanos) {
-      ping.whenAcked((now, from, ack) -> onAck());
-      ping.whenStreamEnded(now -> refused = true);
+      ping.whenAcked((_, _, _) -> onAck());
+      ping.whenStreamEnded(_ -> refused = true);
       ping.sendTcp();
       step(nowNanos);
     }

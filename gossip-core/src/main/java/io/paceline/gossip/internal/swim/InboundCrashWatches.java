@@ -37,7 +37,7 @@ final class InboundCrashWatches {
     // Expire the watch eventually. Watchers renew their watches, so the timer fires only if the
     // watcher's host is gone.
     DeadlineQueue.Timer expiry =
-        context.timers.at(nowNanos + 2 * OutboundCrashWatches.RENEWAL_NANOS, now -> close(stream));
+        context.timers.at(nowNanos + 2 * OutboundCrashWatches.RENEWAL_NANOS, _ -> close(stream));
     accepted.put(stream, new Accepted(ping.sourceNode(), expiry));
     context.out.keepStream(stream);
     context.out.reply(stream, new Ack(ping.seqNo(), Bytes.EMPTY));

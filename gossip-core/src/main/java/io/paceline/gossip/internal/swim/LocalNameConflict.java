@@ -165,7 +165,7 @@ final class LocalNameConflict {
           PushPullExchange.INSPECTION,
           PushPull.class,
           (state, now) -> count(now, vote, state.nodes()),
-          (failure, now) -> count(now, vote, List.of()));
+          (_, now) -> count(now, vote, List.of()));
     }
     context.timers.at(nowNanos + VOTE_TIMEOUT_NANOS, now -> decide(now, vote));
   }
@@ -235,7 +235,7 @@ final class LocalNameConflict {
 
   private void end(long nowNanos) {
     current = null;
-    pause = context.timers.at(nowNanos + PAUSE_NANOS, now -> {});
+    pause = context.timers.at(nowNanos + PAUSE_NANOS, _ -> {});
   }
 
   private void pingAgain(long nowNanos, Vote vote) {

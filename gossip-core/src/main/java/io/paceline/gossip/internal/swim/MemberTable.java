@@ -73,7 +73,7 @@ final class MemberTable {
 
   private long heapBytes;
 
-  private Consumer<SwimMember> listener = member -> {};
+  private Consumer<SwimMember> listener = _ -> {};
 
   MemberTable(RandomGenerator random) {
     this.random = random;

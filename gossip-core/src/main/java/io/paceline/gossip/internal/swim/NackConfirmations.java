@@ -80,7 +80,7 @@ final class NackConfirmations {
   private void pingIndirectly(long nowNanos, SwimMember suspect) {
     SwimConfig.Probe probe = context.config.probe();
     PendingPing ping = pings.add(suspect.name(), suspect.address());
-    ping.whenAcked((now, from, ack) -> ping.end());
+    ping.whenAcked((_, _, _) -> ping.end());
     // Paceline peers nack within this member's probe interval, and Serf agents within the
     // profile's.
     long nackNanos =

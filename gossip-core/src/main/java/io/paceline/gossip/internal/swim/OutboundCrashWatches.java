@@ -153,7 +153,7 @@ final class OutboundCrashWatches {
       PendingPing opened = pings.addWatch(member, target.address);
       ping = opened;
       opened.whenAcked(
-          (now, from, ack) -> {
+          (now, from, _) -> {
             if (from == null) {
               // Halve the elapsed time, which covers two round trips: the TCP handshake and the
               // ping.

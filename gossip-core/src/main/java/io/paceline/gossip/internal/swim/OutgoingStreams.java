@@ -36,7 +36,7 @@ final class OutgoingStreams {
 
   /** Sends a fire-and-forget message on a new stream. */
   void send(PeerAddress to, Message message) {
-    request(to, message, Message.class, (response, now) -> {}, (failure, now) -> {});
+    request(to, message, Message.class, (_, _) -> {}, (_, _) -> {});
   }
 
   /**

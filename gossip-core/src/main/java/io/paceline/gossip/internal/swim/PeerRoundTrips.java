@@ -51,7 +51,7 @@ final class PeerRoundTrips {
     if (!context.table.isUp(peer)) {
       return;
     }
-    Queue<Long> samples = samplesByPeer.computeIfAbsent(peer, name -> new ArrayDeque<>(WINDOW));
+    Queue<Long> samples = samplesByPeer.computeIfAbsent(peer, _ -> new ArrayDeque<>(WINDOW));
     if (samples.size() == WINDOW) {
       samples.remove();
     }
@@ -68,11 +68,11 @@ final class PeerRoundTrips {
     if (member != null && member.state().isUp()) {
       PendingPing ping = pings.addForAddress(peer, member.address());
       ping.whenAcked(
-          (now, from, ack) -> {
+          (now, _, _) -> {
             ping.end();
             record(now, peer, now - sentNanos);
           });
-      ping.timeoutAt(sentNanos + maxNanos(), now -> ping.end());
+      ping.timeoutAt(sentNanos + maxNanos(), _ -> ping.end());
       ping.sendUdp();
     }
   }

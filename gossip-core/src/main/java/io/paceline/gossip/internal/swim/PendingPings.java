@@ -112,8 +112,8 @@ final class PendingPings {
     private final Ping message;
     private final PeerAddress to;
 
-    private AckHandler acked = (now, from, ack) -> {};
-    private DeadlineQueue.Action streamEnded = now -> {};
+    private AckHandler acked = (_, _, _) -> {};
+    private DeadlineQueue.Action streamEnded = _ -> {};
     private DeadlineQueue.@Nullable Timer timer;
     private @Nullable StreamId stream;
     private int nacks;

@@ -202,7 +202,7 @@ final class PingResponder {
     long timeoutNanos = Math.max(requesterNanos, profileNanos);
     Relay relay = new Relay(request, requester, amongMembers, pings.add(request.node(), target));
     indirectPingsRunning++;
-    relay.ping.whenAcked((now, sender, ack) -> onAck(now, relay));
+    relay.ping.whenAcked((now, _, _) -> onAck(now, relay));
     // Unlike other timeouts, this one is not postponed if we are running late. The requester may be
     // on time, and would blame itself for a missing nack (rule M5).
     relay.ping.runAt(nowNanos + nackNanos, now -> onNackDue(now, relay, timeoutNanos - nackNanos));
@@ -223,7 +223,7 @@ final class PingResponder {
   }
 
   private void onNackDue(long nowNanos, Relay relay, long restNanos) {
-    relay.ping.timeoutAt(nowNanos + restNanos, now -> end(relay));
+    relay.ping.timeoutAt(nowNanos + restNanos, _ -> end(relay));
     if (relay.request.nack()) {
       respond(nowNanos, relay, new Nack(relay.request.seqNo()));
     }

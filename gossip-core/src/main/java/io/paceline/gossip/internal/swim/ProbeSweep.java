@@ -41,7 +41,7 @@ final class ProbeSweep {
     for (SwimMember target : context.table.random(MAX_PEERS, filter)) {
       // A plain ping would move us to the back of every peer's probe order at once.
       PendingPing ping = pings.addForAddress(target.name(), target.address());
-      ping.whenAcked((now, from, ack) -> onAck(target, ping));
+      ping.whenAcked((_, _, _) -> onAck(target, ping));
       pending.add(target.name());
       step(nowNanos, target, ping, 0);
     }

@@ -45,7 +45,7 @@ public interface SwimView {
   /** A callback that is invoked once, when a push/pull finishes. */
   @FunctionalInterface
   interface PushPullOutcome {
-    PushPullOutcome IGNORED = (nowNanos, failure, listed) -> {};
+    PushPullOutcome IGNORED = (_, _, _) -> {};
 
     /**
      * Called with the outcome. {@code failure} is empty if the peer's state was merged

@@ -57,7 +57,7 @@ final class UnreachableAddress {
       expiry.cancel();
     }
     lastReporter = reporter;
-    expiry = context.timers.at(nowNanos + EXPIRY_NANOS, now -> reset());
+    expiry = context.timers.at(nowNanos + EXPIRY_NANOS, _ -> reset());
     if (problem.isEmpty() && nowNanos - sinceNanos >= WARN_AFTER_NANOS) {
       String text =
           ("this member advertises an address that its peers cannot reach; behind NAT, connect"

@@ -125,8 +125,8 @@ final class UnverifiedMembers {
       Candidate candidate =
           new Candidate(key, pings.addUnguessable(key.name, key.address), onVerified, claim);
       candidates.put(key, candidate);
-      byName.computeIfAbsent(key.name, first -> new Name()).candidates++;
-      candidate.ping.whenAcked((now, from, ack) -> onAck(now, candidate));
+      byName.computeIfAbsent(key.name, _ -> new Name()).candidates++;
+      candidate.ping.whenAcked((now, _, _) -> onAck(now, candidate));
       attempt(nowNanos, candidate);
     }
   }

@@ -50,7 +50,7 @@ final class WatchRing {
 
   /** Returns up to {@code count} distinct members, chosen at random. */
   List<String> random(RandomGenerator random, int count) {
-    return names.random(random, count, name -> true);
+    return names.random(random, count, _ -> true);
   }
 
   private int position(String name) {

@@ -83,7 +83,7 @@ public final class Faults {
 
     synchronized Optional<String> recentPeer(long nowNanos) {
       return Optional.ofNullable(lastPeer)
-          .filter(peer -> nowNanos - lastPeerAtNanos < RECENT_NANOS)
+          .filter(_ -> nowNanos - lastPeerAtNanos < RECENT_NANOS)
           .map(DisplayText::of);
     }
   }
@@ -141,7 +141,7 @@ public final class Faults {
 
   /** Counts a fault without logging it, leaving that to the caller. */
   Kind countOnly(String kind) {
-    Kind counted = kinds.computeIfAbsent(kind, k -> new Kind());
+    Kind counted = kinds.computeIfAbsent(kind, _ -> new Kind());
     counted.increment();
     return counted;
   }

@@ -36,7 +36,7 @@ final class KeptConnections {
   /** Counts an incoming connection until it closes. Returns false if there is no room for it. */
   boolean admit(Channel channel) {
     if (incoming.size() < MAX_CONNECTIONS && incoming.add(channel)) {
-      channel.closeFuture().addListener(closed -> incoming.remove(channel));
+      channel.closeFuture().addListener(_ -> incoming.remove(channel));
     }
     return incoming.contains(channel);
   }

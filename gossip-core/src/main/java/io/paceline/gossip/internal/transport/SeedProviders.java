@@ -41,6 +41,6 @@ public record SeedProviders(Map<String, SeedProvider> byName, int defaultPort) {
    * returns a provider that lists only that host.
    */
   SeedProvider get(String seed) {
-    return byName.getOrDefault(seed, self -> List.of(seed));
+    return byName.getOrDefault(seed, _ -> List.of(seed));
   }
 }

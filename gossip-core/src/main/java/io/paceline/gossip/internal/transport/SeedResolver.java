@@ -81,7 +81,7 @@ final class SeedResolver implements AutoCloseable {
   private final OwnedThreads owned;
   private final ThreadPoolExecutor threads;
 
-  private volatile BiConsumer<String, List<InetAddress>> observer = (seed, addresses) -> {};
+  private volatile BiConsumer<String, List<InetAddress>> observer = (_, _) -> {};
 
   // guarded by this
   private final Map<String, Lookup> running = new HashMap<>();
@@ -146,7 +146,7 @@ final class SeedResolver implements AutoCloseable {
       lookup = new Lookup(seed);
       try {
         SharedThreads.handOver(threads, lookup);
-      } catch (RejectedExecutionException e) {
+      } catch (RejectedExecutionException _) {
         if (!threads.isShutdown()) {
           faults.count(
               "too many pending seed lookups",
@@ -251,9 +251,9 @@ final class SeedResolver implements AutoCloseable {
           usable(List.of(InetAddress.getAllByName(parsed.host())), bound.get().getAddress())) {
         addresses.add(new PeerAddress(ip, parsed.port()));
       }
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       report(seed, "malformed seed", "skipping an entry; each must be HOST or HOST:PORT");
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       log.debug("could not resolve a host of seed \"{}\"", DisplayText.excerpt(seed));
     }
     return addresses;

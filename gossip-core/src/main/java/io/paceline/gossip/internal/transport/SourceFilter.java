@@ -20,7 +20,7 @@ public record SourceFilter(Predicate<InetAddress> allowed, String explanation) {
 
   /** Returns a filter that allows no address. */
   public static SourceFilter none(String explanation) {
-    return new SourceFilter(address -> false, explanation);
+    return new SourceFilter(_ -> false, explanation);
   }
 
   /**

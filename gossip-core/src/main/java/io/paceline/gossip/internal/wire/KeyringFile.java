@@ -67,7 +67,7 @@ public final class KeyringFile {
     byte[] key;
     try {
       key = Base64.getDecoder().decode(base64);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       // Omit the cause, because its message quotes a character of the key.
       throw invalidKey(number, "cannot be decoded");
     }

@@ -43,7 +43,7 @@ final class MemberNames {
     String name;
     try {
       name = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, start, length)).toString();
-    } catch (CharacterCodingException e) {
+    } catch (CharacterCodingException _) {
       throw invalid("name is not valid UTF-8");
     }
     if (!Names.isValidMember(name)) {

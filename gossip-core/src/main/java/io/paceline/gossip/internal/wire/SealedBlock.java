@@ -113,7 +113,7 @@ final class SealedBlock {
         aes.init(Cipher.DECRYPT_MODE, key.spec(), nonce);
         aes.updateAAD(associated);
         return aes.doFinal(in, offset + HEADER_BYTES, length - HEADER_BYTES);
-      } catch (AEADBadTagException e) {
+      } catch (AEADBadTagException _) {
         // The key is wrong; try the next one.
       } catch (GeneralSecurityException e) {
         throw new IllegalStateException("this JVM cannot decrypt", e);

@@ -37,7 +37,7 @@ final class SharedFields {
     }
     try {
       return PeerAddress.fromBytes(ip, port);
-    } catch (UnknownHostException e) {
+    } catch (UnknownHostException _) {
       throw invalid("address of " + ip.length + " bytes");
     }
   }

@@ -102,7 +102,7 @@ public final class StreamCodec {
 
   /** Creates a decoder for one stream. The decoder silently skips invalid push/pull entries. */
   public StreamDecoder decoder(boolean fromOpener) {
-    return decoder(fromOpener, problem -> {});
+    return decoder(fromOpener, _ -> {});
   }
 
   /**

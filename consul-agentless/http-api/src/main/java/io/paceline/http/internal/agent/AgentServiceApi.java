@@ -101,7 +101,7 @@ public final class AgentServiceApi {
     List<ServiceInstance> found = registered(id).stream().toList();
     Health health = found.isEmpty() ? UNKNOWN : health(found.getFirst());
     return authorize(call, found.stream().map(ServiceInstance::service))
-        .thenApply(allowed -> reply(call, found, "ServiceId " + id + " not found", health));
+        .thenApply(_ -> reply(call, found, "ServiceId " + id + " not found", health));
   }
 
   /** Matches the name exactly, as Consul and its ACL rules do. */
@@ -114,7 +114,7 @@ public final class AgentServiceApi {
             .toList();
     List<Health> health = found.stream().map(this::health).toList();
     return authorize(call, Stream.of(name))
-        .thenApply(allowed -> reply(call, found, "ServiceName " + name + " Not Found", health));
+        .thenApply(_ -> reply(call, found, "ServiceName " + name + " Not Found", health));
   }
 
   private static CompletableFuture<Void> authorize(HttpCall call, Stream<String> services) {
@@ -189,14 +189,14 @@ public final class AgentServiceApi {
     String seen = call.parameter("hash").orElse("");
     return authorize(call, registered(call.rest()).stream().map(ServiceInstance::service))
         .thenCompose(
-            allowed ->
+            _ ->
                 blocking.holdWhile(
                     ContentHash.HEADER,
                     seen::equals,
                     call,
                     this::service,
-                    now -> registered(call.rest())))
-        .thenCompose(reply -> authorize(call, serviceIn(reply)).thenApply(allowed -> reply));
+                    _ -> registered(call.rest())))
+        .thenCompose(reply -> authorize(call, serviceIn(reply)).thenApply(_ -> reply));
   }
 
   private static Stream<String> serviceIn(HttpReply reply) {

@@ -125,7 +125,7 @@ final class ChecksApi {
     RegisteredCheck check = registry.check(checkId).orElseThrow(() -> unknownCheck(checkId));
     return new ScopedRegistry(registry, call)
         .report(check, result)
-        .thenApply(ok -> HttpReply.empty());
+        .thenApply(_ -> HttpReply.empty());
   }
 
   private static HttpProblem unknownCheck(String checkId) {

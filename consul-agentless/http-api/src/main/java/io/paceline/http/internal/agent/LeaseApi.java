@@ -116,7 +116,7 @@ public final class LeaseApi {
               if (stopping) {
                 return STOPPING;
               }
-              registration.applyTo(transaction, checkId -> true);
+              registration.applyTo(transaction, _ -> true);
               renewals.remove(instance.id());
               return HttpReply.empty();
             });
@@ -135,7 +135,7 @@ public final class LeaseApi {
     return scoped
         .report(lease, CheckResult.PASSING)
         .thenCompose(
-            renewed -> {
+            _ -> {
               hold(scoped, id, reply);
               return SharedThreads.completeAfter(wait, reply, HttpReply.empty());
             });
@@ -150,7 +150,7 @@ public final class LeaseApi {
     }
     reply
         .thenCompose(made -> made.equals(DISCONNECTED) ? expire(scoped, id, reply) : Futures.DONE)
-        .whenComplete((done, failure) -> renewals.remove(id, reply));
+        .whenComplete((_, _) -> renewals.remove(id, reply));
   }
 
   /**
@@ -162,7 +162,7 @@ public final class LeaseApi {
       ScopedRegistry scoped, String id, CompletableFuture<HttpReply> reply) {
     return SharedThreads.completeAfter(RECONNECT_TIME, new CompletableFuture<Boolean>(), true)
         .thenCompose(
-            waited ->
+            _ ->
                 scoped.change(
                     transaction ->
                         renewals.get(id) == reply

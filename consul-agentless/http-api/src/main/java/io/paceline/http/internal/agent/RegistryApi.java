@@ -88,7 +88,7 @@ public final class RegistryApi {
     return new ScopedRegistry(registry, call)
         .change(
             transaction -> {
-              registration.applyTo(transaction, checkId -> replace);
+              registration.applyTo(transaction, _ -> replace);
               return HttpReply.empty();
             });
   }

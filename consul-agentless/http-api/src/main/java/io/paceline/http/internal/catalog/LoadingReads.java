@@ -32,7 +32,7 @@ public final class LoadingReads {
         return reply;
       }
       Subscription retained = agent.services().retainAll();
-      return reply.whenComplete((done, failure) -> retained.close());
+      return reply.whenComplete((_, _) -> retained.close());
     };
   }
 
@@ -71,13 +71,13 @@ public final class LoadingReads {
       return reply;
     }
     List<Subscription> retained = services.stream().map(agent.services()::retain).toList();
-    return reply.whenComplete((done, failure) -> retained.forEach(Subscription::close));
+    return reply.whenComplete((_, _) -> retained.forEach(Subscription::close));
   }
 
   private static CompletionStage<HttpReply> after(
       CompletableFuture<Void> loaded, HttpCall call, HttpHandler read) {
     return loaded.isDone()
         ? read.handle(call)
-        : loaded.thenComposeAsync(done -> read.handle(call), RequestPool.EXECUTOR);
+        : loaded.thenComposeAsync(_ -> read.handle(call), RequestPool.EXECUTOR);
   }
 }

@@ -90,7 +90,7 @@ public final class ChangesApi {
     for (String name : call.parameters("topic")) {
       try {
         topics.add(ChangeFeed.Topic.valueOf(name.toUpperCase(Locale.ROOT)));
-      } catch (IllegalArgumentException e) {
+      } catch (IllegalArgumentException _) {
         throw new HttpProblem(
             400, "?topic must be members, services, history or events, not \"" + name + "\"");
       }

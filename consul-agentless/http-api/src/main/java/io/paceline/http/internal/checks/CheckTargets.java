@@ -44,7 +44,7 @@ public final class CheckTargets {
       return address.isLoopbackAddress()
           || address.isAnyLocalAddress()
           || NetworkInterface.getByInetAddress(address) != null;
-    } catch (SocketException e) {
+    } catch (SocketException _) {
       return false; // assume the address is not local
     }
   }

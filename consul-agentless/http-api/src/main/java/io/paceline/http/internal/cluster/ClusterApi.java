@@ -43,7 +43,7 @@ public final class ClusterApi {
     }
     return node.forceLeave(call.rest(), call.has("prune"))
         .exceptionallyCompose(HttpProblem::ifDeclined)
-        .thenApply(left -> HttpReply.empty());
+        .thenApply(_ -> HttpReply.empty());
   }
 
   /**
@@ -116,7 +116,7 @@ public final class ClusterApi {
     }
     return changeTags(change.set(), change.delete())
         .exceptionallyCompose(HttpProblem::ifDeclined)
-        .thenApply(changed -> HttpReply.empty());
+        .thenApply(_ -> HttpReply.empty());
   }
 
   /** Applies tag changes one at a time, so that no update is lost. */
@@ -124,9 +124,9 @@ public final class ClusterApi {
       Map<String, String> set, List<String> deleted) {
     CompletableFuture<Void> changed =
         tagsSet
-            .handle((ok, failure) -> null)
+            .handle((_, _) -> null)
             .thenCompose(
-                ready -> {
+                _ -> {
                   Map<String, String> tags = new LinkedHashMap<>(node.localMember().tags());
                   tags.keySet().removeAll(deleted);
                   tags.putAll(set);

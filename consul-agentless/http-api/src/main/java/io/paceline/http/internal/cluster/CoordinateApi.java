@@ -157,7 +157,7 @@ public final class CoordinateApi {
               transaction.update(id, record -> record.toBuilder().meta(meta).build());
               return HttpReply.empty();
             })
-        .whenComplete((reply, failure) -> blocking.onChange());
+        .whenComplete((_, _) -> blocking.onChange());
   }
 
   @Ignored(unknownFields = true)

@@ -68,7 +68,7 @@ public final class KeyringApi {
     }
     try {
       return Base64.getDecoder().decode(key);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException _) {
       throw new HttpProblem(400, "Key must be base64 of 16, 24 or 32 bytes");
     }
   }

@@ -62,8 +62,8 @@ public final class EventApi {
     // fireEvent throws.
     return CompletableFuture.completedFuture(name)
         .thenCompose(named -> node.fireEvent(named, call.body()))
-        .thenCompose(fired -> delivered.orTimeout(DELIVERY_TIMEOUT_SECONDS, TimeUnit.SECONDS))
-        .whenComplete((entry, failure) -> delivered.cancel(false))
+        .thenCompose(_ -> delivered.orTimeout(DELIVERY_TIMEOUT_SECONDS, TimeUnit.SECONDS))
+        .whenComplete((_, _) -> delivered.cancel(false))
         .thenApply(entry -> HttpReply.json(call, Event.of(entry)))
         .exceptionallyCompose(EventApi::explain);
   }
@@ -88,7 +88,7 @@ public final class EventApi {
         seen::equals,
         call,
         asked -> reply(asked, log.list(name)),
-        now -> log.added());
+        _ -> log.added());
   }
 
   /**

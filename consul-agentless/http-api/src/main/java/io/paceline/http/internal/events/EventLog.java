@@ -74,7 +74,7 @@ final class EventLog {
   CompletableFuture<Entry> expect(String serfName, Bytes payload) {
     Expected fired = new Expected(serfName, payload, new CompletableFuture<>());
     expected.add(fired);
-    fired.entry.whenComplete((entry, failure) -> expected.remove(fired));
+    fired.entry.whenComplete((_, _) -> expected.remove(fired));
     return fired.entry;
   }
 

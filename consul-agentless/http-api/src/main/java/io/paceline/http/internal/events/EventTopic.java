@@ -82,8 +82,8 @@ record EventTopic(String name, String node, String service, String tag) {
   private static Predicate<String> matcher(String expression) {
     try {
       return new BoundedPattern().compile(expression);
-    } catch (IllegalArgumentException e) {
-      return text -> false; // a peer has sent it
+    } catch (IllegalArgumentException _) {
+      return _ -> false; // a peer has sent it
     }
   }
 }

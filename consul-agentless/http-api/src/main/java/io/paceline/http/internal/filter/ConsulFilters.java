@@ -37,7 +37,7 @@ public final class ConsulFilters {
 
   public static final FilterSchema<ServiceInstance> SERVICE =
       FilterSchema.<ServiceInstance>builder()
-          .text("Kind", service -> "")
+          .text("Kind", _ -> "")
           .text("ID", ServiceInstance::id)
           .text("Service", ServiceInstance::service)
           .texts("Tags", ServiceInstance::tags)
@@ -74,7 +74,7 @@ public final class ConsulFilters {
       FilterSchema.<ServiceEntry>builder()
           .part("", ServiceEntry::node, NODE)
           .map("NodeMeta", entry -> entry.node().meta())
-          .text("ServiceKind", entry -> "")
+          .text("ServiceKind", _ -> "")
           .text("ServiceID", entry -> ServiceJson.idAtNode(entry.instance()))
           .text("ServiceName", entry -> entry.instance().service())
           .texts("ServiceTags", entry -> entry.instance().tags())
@@ -97,7 +97,7 @@ public final class ConsulFilters {
   public static <T> Predicate<T> of(HttpCall call, FilterSchema<T> schema) {
     String filter = call.parameter("filter").orElse("");
     if (filter.isEmpty()) {
-      return record -> true;
+      return _ -> true;
     }
     try {
       return schema.compile(filter);

@@ -137,7 +137,7 @@ interface FilterField<T> {
   private static long number(Match whole) throws FilterException {
     try {
       return Long.parseLong(whole.value());
-    } catch (NumberFormatException e) {
+    } catch (NumberFormatException _) {
       throw coerce(whole, "ParseInt");
     }
   }

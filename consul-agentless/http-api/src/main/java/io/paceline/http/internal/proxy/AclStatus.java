@@ -44,6 +44,6 @@ final class AclStatus {
         && (known.enabled() || nanoTime.getAsLong() - known.atNanos() < DISABLED_TTL_NANOS)) {
       return CompletableFuture.completedFuture(known.enabled());
     }
-    return isEnabled().exceptionally(failure -> false).completeOnTimeout(false, 1, SECONDS);
+    return isEnabled().exceptionally(_ -> false).completeOnTimeout(false, 1, SECONDS);
   }
 }

@@ -26,7 +26,7 @@ record NearestFirst(HttpCall call, RoundTrips roundTrips) {
   /** Returns the order that a request asks for, or empty if that is up to the servers. */
   static Optional<NearestFirst> of(HttpCall call, Distances distances) {
     return call.parameter("near")
-        .filter(near -> LIST.matcher(call.path()).matches() || isPreparedQuery(call))
+        .filter(_ -> LIST.matcher(call.path()).matches() || isPreparedQuery(call))
         .flatMap(distances::from)
         .map(roundTrips -> new NearestFirst(call, roundTrips));
   }
@@ -56,7 +56,7 @@ record NearestFirst(HttpCall call, RoundTrips roundTrips) {
     JsonElement body;
     try {
       body = JsonText.parse(response.body().utf8());
-    } catch (JsonParseException e) {
+    } catch (JsonParseException _) {
       return response;
     }
     if (body instanceof JsonArray entries) {

@@ -32,7 +32,7 @@ public final class RefusedRegistrations implements Router.Wrapper {
     if (!ROUTES.contains(path)) {
       return handler;
     }
-    return call -> {
+    return _ -> {
       // The remedy is the operator's, who may never see the client's error.
       if (!logged.getAndSet(true)) {
         log.warn("request refused: {} (logged once)", reason);

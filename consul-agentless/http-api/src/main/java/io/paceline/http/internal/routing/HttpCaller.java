@@ -52,7 +52,7 @@ public final class HttpCaller {
   }
 
   static HttpCaller inProcess() {
-    return new HttpCaller(name -> null, token -> false, Identity.IN_PROCESS, AuditLog.NONE);
+    return new HttpCaller(_ -> null, _ -> false, Identity.IN_PROCESS, AuditLog.NONE);
   }
 
   /** Returns the client's token name and permissions. Thread-safe. */

@@ -170,7 +170,7 @@ public final class Router implements HttpHandler {
 
     private Supplier<CompletionStage<Void>> visible = () -> CompletableFuture.completedStage(null);
 
-    private Wrapper wrapper = (path, permission, handler) -> handler;
+    private Wrapper wrapper = (_, _, handler) -> handler;
 
     private Builder() {}
 
@@ -210,8 +210,7 @@ public final class Router implements HttpHandler {
       return put(
           path,
           permission,
-          call ->
-              handler.handle(call).thenCompose(reply -> awaited.get().thenApply(ignored -> reply)));
+          call -> handler.handle(call).thenCompose(reply -> awaited.get().thenApply(_ -> reply)));
     }
 
     /**

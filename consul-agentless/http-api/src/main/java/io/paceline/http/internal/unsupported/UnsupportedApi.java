@@ -20,7 +20,7 @@ public final class UnsupportedApi {
     routes.get(
         "/v1/agent/metrics/stream",
         Permission.READ,
-        call -> missing("Paceline does not stream metrics: read /metrics"));
+        _ -> missing("Paceline does not stream metrics: read /metrics"));
   }
 
   /** Adds the endpoints that only Consul's servers implement. */
@@ -34,7 +34,7 @@ public final class UnsupportedApi {
 
   private static void refuse(Router.Builder routes, String reason, String... paths) {
     for (String path : paths) {
-      routes.any("/v1/" + path, Permission.READ, call -> missing(reason));
+      routes.any("/v1/" + path, Permission.READ, _ -> missing(reason));
     }
   }
 
