@@ -33,7 +33,8 @@ class WatchedServices:
         self._writer.put('/v1/catalog/register', {'Node': f'host{number}', 'Address': '10.1.0.1', 'Service': service})
 
     def _watch(self, ip: str, number: int) -> None:
-        connection, index = http.client.HTTPConnection(ip, 8500, timeout=600), '0'
+        connection = http.client.HTTPConnection(ip, 8500, timeout=600)
+        index: str | None = '0'
         with suppress(OSError, http.client.HTTPException):
             while True:
                 path = f'/v1/health/service/watched{number}?stale&wait=5m&index={index}'
