@@ -764,7 +764,7 @@ components:
         Status:
           type: string
           enum: [down, critical, unknown, warning, maintenance, passing, absent]
-          description: A service that serves no caller is `down` if all its members have failed, and otherwise `critical` or in `maintenance`.
+          description: A service that has no live instance, even if DNS returns one as a last resort, is `down` if all its members have failed, and otherwise `critical` or in `maintenance`.
         Verdict: {type: string, description: Words that follow the service's name. The text may change.}
         Available: {type: integer, description: How many instances DNS returns.}
         Total: {type: integer, description: Includes lost and unpublished instances.}
@@ -873,7 +873,7 @@ components:
       required: [Node, WatchingSince, DNSDomain, Encrypted, Catalog, Problems, Warnings, Notes, Failed, TroubledMembers, FailingChecks]
       properties:
         Node: {type: string, description: The name of this agent.}
-        WatchingSince: {type: string, format: date-time, description: "When this agent first had the gossip catalog, or else when it started. It knows of no earlier failure."}
+        WatchingSince: {type: string, format: date-time, description: "When this agent started. It knows of no earlier failure."}
         Consul:
           type: object
           description: Present if the agent uses Consul.

@@ -8,17 +8,21 @@ import io.paceline.catalog.internal.snapshot.Difference;
 import io.paceline.common.internal.validation.Names;
 import io.paceline.dns.DnsConfig;
 import io.paceline.dns.internal.zone.ServiceAnswers;
+import io.paceline.internal.wiring.ConsulIntegration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Gathers the inputs of {@link ServiceDiagnosis}. Thread-safe. */
 public final class Diagnoser {
   private final DefaultServiceCatalog catalog;
   private final boolean isGossip;
+  private final Supplier<ConsulStanding> standing;
   private final ServiceHistory history;
   private final ServiceAnswers dns;
 
@@ -28,12 +32,30 @@ public final class Diagnoser {
    * @param catalog the catalog that lookups read
    * @param isGossip whether that is the catalog that the history follows, rather than Consul's
    */
-  public Diagnoser(
-      DefaultServiceCatalog catalog, boolean isGossip, ServiceHistory history, DnsConfig dns) {
+  Diagnoser(
+      DefaultServiceCatalog catalog,
+      boolean isGossip,
+      Supplier<ConsulStanding> standing,
+      ServiceHistory history,
+      DnsConfig dns) {
     this.catalog = catalog;
     this.isGossip = isGossip;
+    this.standing = standing;
     this.history = history;
     this.dns = new ServiceAnswers(dns);
+  }
+
+  /** Creates the diagnoser of a member whose lookups read the given catalog. */
+  public static Diagnoser of(
+      String member,
+      DefaultServiceCatalog catalog,
+      Optional<ConsulIntegration> consul,
+      ServiceHistory history,
+      DnsConfig dns) {
+    Optional<ConsulIntegration> source = consul.filter(used -> used.catalog().isPresent());
+    Supplier<ConsulStanding> standing =
+        () -> source.map(used -> ConsulStanding.of(member, used)).orElse(ConsulStanding.NONE);
+    return new Diagnoser(catalog, source.isEmpty(), standing, history, dns);
   }
 
   DefaultServiceCatalog catalog() {
@@ -48,13 +70,14 @@ public final class Diagnoser {
   Evidence evidence() {
     SelectionContext client =
         SelectionContext.builder(Instant.now()).roundTrips(catalog.caller().roundTrips()).build();
-    return new Evidence(catalog.snapshot(), isGossip, history.past(), dns, client);
+    return new Evidence(catalog.snapshot(), isGossip, standing.get(), history.past(), dns, client);
   }
 
   /** The inputs of all diagnoses at one moment. The sets of services have lowercase names. */
   record Evidence(
       CatalogSnapshot catalog,
       boolean isGossip,
+      ConsulStanding standing,
       ServiceHistory.Past past,
       ServiceAnswers dns,
       SelectionContext client) {
@@ -63,7 +86,7 @@ public final class Diagnoser {
       // Two reads of the gossip catalog differ only in their age, which is no finding.
       List<ServiceEntry> announced =
           isGossip ? List.of() : past.gossip().service(service).entries();
-      return ServiceDiagnosis.of(catalog.service(service), announced, past, dns, client);
+      return ServiceDiagnosis.of(catalog.service(service), announced, standing, past, dns, client);
     }
 
     List<ServiceAnswers.ServiceName> dnsNames(String service) {
@@ -89,7 +112,8 @@ public final class Diagnoser {
     /** Returns the services whose diagnosis may differ from the earlier one. */
     Set<String> changedSince(Evidence earlier) {
       Set<String> names = new HashSet<>();
-      if (!catalog.freshness().equals(earlier.catalog.freshness())) {
+      if (!catalog.freshness().equals(earlier.catalog.freshness())
+          || !standing.equals(earlier.standing)) {
         names.addAll(earlier.services());
         names.addAll(services());
       }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param outcome what DNS does with the instance, or null if the catalog does not have it
  * @param hasFailed whether the instance's member has failed. Consul still lists such an instance
+ * @param isOnlyAliveHere whether it is this host's, and Consul has this host as critical
  * @param onsets when the instance entered each of its states other than passing. It is empty if
  *     only Consul knows the instance
  * @param nameProblem why programs cannot look up the instance's service
@@ -29,6 +30,7 @@ record InstanceDiagnosis(
     InstanceState state,
     @Nullable Outcome outcome,
     boolean hasFailed,
+    boolean isOnlyAliveHere,
     Map<InstanceState, Onset> onsets,
     Optional<String> nameProblem) {
 
@@ -54,8 +56,13 @@ record InstanceDiagnosis(
   }
 
   /** Returns whether some lookup finds the instance, if only by datacenter or over HTTP. */
-  boolean isServing() {
+  private boolean isServing() {
     return isAvailable() || outcome == Outcome.OTHER_DATACENTER || outcome == Outcome.NO_NAME;
+  }
+
+  /** Returns whether some lookup finds the instance, and it is not known to be critical. */
+  boolean isLive() {
+    return isServing() && state != InstanceState.CRITICAL;
   }
 
   boolean isProblem() {
@@ -84,6 +91,9 @@ record InstanceDiagnosis(
       remarks.add(member() + " failed" + cause.map(text -> ": " + text).orElse(""));
     } else if (entry.isSuspect() || state == InstanceState.SUSPECT) {
       remarks.add(suspicion());
+    }
+    if (isOnlyAliveHere) {
+      remarks.add("Consul has " + member() + " as critical until this agent is fully registered");
     }
     if (entry.instance().drainingUntil().isPresent()) {
       remarks.add("it is draining");

@@ -78,8 +78,8 @@ final class MemberWatch {
     String names = String.join(", ", notFound.stream().limit(MAX_NAMES).toList());
     int more = notFound.size() - MAX_NAMES;
     return Optional.of(
-        ("since its restart, this agent has not found %s again; a peer that failed or left before"
-                + " then is not listed, nor are its services, so ask another agent")
+        ("since its restart, this agent has not found %s again; it cannot tell what became of"
+                + " a peer that failed or left before then, so ask an agent that has run for longer")
             .formatted(more > 0 ? names + " and " + more + " more" : names));
   }
 }

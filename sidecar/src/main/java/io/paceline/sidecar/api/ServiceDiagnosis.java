@@ -44,7 +44,7 @@ record ServiceDiagnosis(
   enum Status {
     /** The service's last instances went away with members that failed. */
     DOWN,
-    /** No instance is serving, and that is not intended. */
+    /** No instance is live, and that is not intended. */
     CRITICAL,
     /** The catalog cannot tell whether the service has instances. */
     UNKNOWN,
@@ -66,6 +66,7 @@ record ServiceDiagnosis(
   static ServiceDiagnosis of(
       ServiceView view,
       List<ServiceEntry> announced,
+      ConsulStanding consul,
       ServiceHistory.Past past,
       ServiceAnswers dns,
       SelectionContext client) {
@@ -84,12 +85,18 @@ record ServiceDiagnosis(
         state = Collections.min(List.of(state, InstanceState.SUSPECT));
       }
       ServiceHistory.Change loss = lost.isEmpty() ? null : lost.get(InstanceKey.of(entry));
+      boolean isOnlyAliveHere = consul.isOnlyAliveHere(view, entry);
+      // Lookups keep a failed member's instance as a suspect until Consul has marked it.
+      if (isOnlyAliveHere || (loss != null && entry.isSuspect())) {
+        state = Collections.min(List.of(state, InstanceState.CRITICAL));
+      }
       instances.add(
           new InstanceDiagnosis(
               entry,
               state,
               answer.outcomes().get(entry),
               /* hasFailed= */ loss != null,
+              isOnlyAliveHere,
               onsets(entry, state, loss, past),
               answer.nameProblem()));
     }
@@ -98,26 +105,34 @@ record ServiceDiagnosis(
       Set<InstanceKey> seen = new HashSet<>();
       view.entries().forEach(entry -> seen.add(InstanceKey.of(entry)));
       for (ServiceEntry entry : announced) {
-        if (seen.add(InstanceKey.of(entry))) {
+        if (consul.mayReveal(view, entry.node().name()) && seen.add(InstanceKey.of(entry))) {
           instances.add(
               new InstanceDiagnosis(
-                  entry, InstanceState.UNPUBLISHED, null, false, Map.of(), answer.nameProblem()));
+                  entry,
+                  InstanceState.UNPUBLISHED,
+                  null,
+                  false,
+                  false,
+                  Map.of(),
+                  answer.nameProblem()));
         }
       }
       for (ServiceHistory.Change loss : past.lost(view.service())) {
-        if (seen.add(loss.key())) {
+        if (consul.mayReveal(view, loss.node()) && seen.add(loss.key())) {
           instances.add(
               new InstanceDiagnosis(
                   loss.outline(),
                   InstanceState.LOST,
                   null,
                   true,
+                  false,
                   onsets(loss),
                   answer.nameProblem()));
         }
       }
     }
-    Optional<Down> down = past.down(view.service());
+    Optional<Down> down =
+        past.down(view.service()).filter(last -> consul.mayReveal(view, last.node()));
     String name =
         instances.isEmpty()
             ? down.map(Down::service).orElse(view.service())
@@ -179,7 +194,7 @@ record ServiceDiagnosis(
       return Status.ABSENT;
     }
     boolean hasProblem = instances.stream().anyMatch(InstanceDiagnosis::isProblem);
-    if (instances.stream().anyMatch(InstanceDiagnosis::isServing)) {
+    if (instances.stream().anyMatch(InstanceDiagnosis::isLive)) {
       return hasProblem ? Status.WARNING : Status.PASSING;
     }
     if (all(InstanceDiagnosis::hasFailed)) {
@@ -233,6 +248,13 @@ record ServiceDiagnosis(
     if (unusual.isEmpty() && available == instances.size()) {
       return "is healthy: all instances are available";
     }
+    if (available > 0 && instances.stream().noneMatch(InstanceDiagnosis::isLive)) {
+      return instances.stream().anyMatch(InstanceDiagnosis::isOnlyAliveHere)
+          ? "is not served by Consul (%s), so only this host's own lookups find it"
+              .formatted(unusual)
+          : "has no live instance (%s), but DNS still returns %s as a last resort"
+              .formatted(unusual, available);
+    }
     Optional<String> whyNotInDns = available == 0 ? whyNotInDns() : Optional.empty();
     if (whyNotInDns.isPresent()) {
       return (unusual.isEmpty() ? "is healthy" : "is running (" + unusual + ")")
@@ -249,7 +271,7 @@ record ServiceDiagnosis(
   /** Returns why the service's plain name has no answer although instances are serving. */
   private Optional<String> whyNotInDns() {
     return instances.stream()
-        .filter(InstanceDiagnosis::isServing)
+        .filter(InstanceDiagnosis::isLive)
         .findAny()
         .map(
             serving ->

@@ -152,6 +152,7 @@ public final class ServiceHistory {
   private final Supplier<CatalogSnapshot> catalog;
   private final Predicate<String> hasLeft;
   private final InstantSource clock;
+  private final Instant watchingSince;
 
   // Guarded by this.
   private final List<Down> down = new ArrayList<>();
@@ -162,8 +163,6 @@ public final class ServiceHistory {
   private final Onsets<CheckKey> nodeChecks = new Onsets<>();
   private final Map<String, Instant> presentSince = new HashMap<>();
   private CatalogSnapshot previous = new SnapshotBuilder().snapshot();
-  private Instant watchingSince;
-  private boolean hasLoaded;
 
   /**
    * Creates an empty history.
@@ -218,9 +217,8 @@ public final class ServiceHistory {
     return Optional.ofNullable(nodeChecks.of(check).get(state));
   }
 
-  /** Returns when the agent first had the catalog, or else when it started. */
-  synchronized Instant watchingSince() {
-    update();
+  /** Returns when the agent started. No recorded time is earlier. */
+  Instant watchingSince() {
     return watchingSince;
   }
 
@@ -285,10 +283,6 @@ public final class ServiceHistory {
   synchronized void update() {
     CatalogSnapshot current = catalog.get();
     Instant now = now();
-    if (!hasLoaded && !current.freshness().isUnknown()) {
-      hasLoaded = true;
-      watchingSince = now;
-    }
     Instant expired = now.minus(RETENTION);
     down.removeIf(
         item -> !item.since().isAfter(expired) || !current.service(item.service()).isEmpty());

@@ -1,5 +1,7 @@
 package io.paceline.sidecar.cli;
 
+import io.paceline.common.internal.validation.DisplayText;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,10 +30,20 @@ final class ForceLeaveCommand implements Runnable {
   public void run() {
     String path = "/v1/agent/force-leave/" + AgentClient.encode(name);
     AgentClient client = agent.client();
-    boolean alive =
+    List<String> statuses =
         AgentJson.objects(client.get("/v1/paceline/members")).stream()
             .filter(member -> AgentJson.text(member, "Name").equals(name))
-            .anyMatch(member -> MembersCommand.status(member).equals("alive"));
+            .map(MembersCommand::status)
+            .toList();
+    if (statuses.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          DisplayText.line(
+              ("this agent knows no member named \"%s\"; if that member failed before this agent"
+                      + " started, run the command on an agent that was running at the time")
+                  .formatted(name)));
+    }
+    boolean alive = statuses.contains("alive");
     client.put(path + (prune ? "?prune" : ""), "");
     String marked =
         "marked " + name + " as left" + (prune ? "; members will remove it from their lists" : "");

@@ -3,8 +3,8 @@
 
 const MAX_SERVICE_EVENTS = 500;
 
-/** The agent stamps a member event on another thread than the one that loads the catalog. */
-const EVENT_DELAY = 1_000;
+/** How long the agent may take to find its cluster, as when a seed is slow to respond. */
+const STARTUP = 30_000;
 
 /** The statuses, worst first. Each has its own shape; see status.js. */
 export const ORDER = ['down', 'critical', 'failed', 'unknown', 'suspect', 'warning', 'leaving', 'maintenance', 'passing', 'alive', 'left', 'no member'];
@@ -86,7 +86,7 @@ export class Cluster {
   /** The member, user and service events, newest first. Each kind has its own limit. */
   history() {
     // The members that the agent finds at startup may have joined long before.
-    const startupEnd = Date.parse(this.overview.WatchingSince) + EVENT_DELAY;
+    const startupEnd = Date.parse(this.overview.WatchingSince) + STARTUP;
     const isFound = ({ type, name, at }) => type === 'member-join' && name !== this.node && at <= startupEnd;
     const ofMembers = this.#memberEvents.map((one) => (isFound(one) ? { ...one, type: 'member-found' } : one));
     return [...ofMembers, ...this.#serviceEvents].sort(newestFirst);

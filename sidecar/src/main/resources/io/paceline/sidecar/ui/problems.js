@@ -81,7 +81,7 @@ function memberProblem({ name, status }, troubled, overview) {
     words: [
       memberLink(name),
       status === 'failed' ? ' failed' : ' is suspected to have failed',
-      effect(down, 'is', 'are', 'down as a result'),
+      effect(down, 'has', 'have', 'no live instance'),
       effect(lost.filter((service) => service.status !== 'down'), 'has', 'have', 'lost an instance'),
       status === 'suspect' && effect(suspect, 'has', 'have', 'an instance there'),
       when(trouble && onset(trouble)),

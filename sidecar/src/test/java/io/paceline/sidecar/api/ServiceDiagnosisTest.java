@@ -49,11 +49,13 @@ class ServiceDiagnosisTest {
   private final SnapshotBuilder served = new SnapshotBuilder();
   private final MemorySource source = new MemorySource();
   private final DefaultServiceCatalog catalog = DefaultServiceCatalog.open(source);
+  private ConsulStanding standing = ConsulStanding.NONE;
   private Instant now = Instant.EPOCH;
   private final ServiceHistory history =
       new ServiceHistory(gossip::snapshot, member -> false, () -> now);
   private final Diagnoser diagnoser =
-      new Diagnoser(catalog, /* isGossip= */ false, history, DnsConfig.builder().build());
+      new Diagnoser(
+          catalog, /* isGossip= */ false, () -> standing, history, DnsConfig.builder().build());
   private final SummaryFeed feed = new SummaryFeed();
 
   ServiceDiagnosisTest() {
@@ -91,7 +93,8 @@ class ServiceDiagnosisTest {
     }
     source.publish(served.snapshot());
 
-    Diagnoser.Evidence evidence = new Diagnoser(catalog, true, history, config).evidence();
+    Diagnoser.Evidence evidence =
+        new Diagnoser(catalog, true, () -> standing, history, config).evidence();
     try (DnsServer dns = DnsServer.start(config, catalog)) {
       for (String service : services) {
         List<Integer> available =
@@ -183,6 +186,53 @@ class ServiceDiagnosisTest {
     put(gossip, entry("web", "a", HealthStatus.PASSING));
     assertThat(diagnose("web").states()).containsOnlyKeys(InstanceState.UNPUBLISHED);
     assertThat(diagnose("web").status()).isEqualTo(Status.CRITICAL);
+  }
+
+  @Test
+  void the_last_resort_on_a_failed_member_is_not_live() {
+    ServiceEntry db = entry("db", "c", HealthStatus.PASSING);
+    put(gossip, db);
+    history.update();
+    gossip.remove("db", "c", "db");
+    gossip.removeNode("c");
+    put(served, ServiceEntry.of(db.instance(), db.node(), SuspicionLevel.CONFIRMED));
+
+    assertThat(diagnose("db").status()).isEqualTo(Status.DOWN);
+    assertThat(diagnose("db").verdict())
+        .isEqualTo("has no live instance (1 critical), but DNS still returns 1 as a last resort");
+  }
+
+  @Test
+  void a_host_that_is_critical_in_consul_has_no_healthy_instance() {
+    put(served, entry("web", "a", HealthStatus.PASSING));
+    put(served, entry("db", "b", HealthStatus.PASSING));
+    long version = poll(0).version();
+    standing = new ConsulStanding("a", /* isNodeFailing= */ true, /* mayHide= */ false);
+
+    assertThat(poll(version).services())
+        .extracting(ServiceSummary::service, ServiceSummary::status)
+        .containsExactlyInAnyOrder(tuple("web", "critical"), tuple("db", "passing"));
+    assertThat(diagnose("web").verdict()).startsWith("is not served by Consul");
+    assertThat(reason(diagnose("web").instances().getFirst())).contains("Consul has a as critical");
+  }
+
+  @Test
+  void gossip_reveals_no_other_host_of_a_service_that_acls_may_hide() {
+    List.of("a", "b", "c").forEach(host -> put(gossip, entry("web", host, HealthStatus.PASSING)));
+    put(gossip, entry("db", "c", HealthStatus.PASSING));
+    history.update();
+    List.of("web", "db").forEach(service -> gossip.remove(service, "c", service));
+    gossip.removeNode("c");
+    standing = new ConsulStanding("a", /* isNodeFailing= */ false, /* mayHide= */ true);
+    assertThat(diagnose("web").instances()).hasSize(3);
+
+    served.freshness(FreshnessCause.UNAVAILABLE.unknown("denied"));
+    assertThat(diagnose("web").instances())
+        .extracting(InstanceDiagnosis::member)
+        .containsExactly("a");
+    assertThat(ServiceSummary.of(diagnose("db")).verdict()).isEqualTo("is not known: denied");
+    assertThat(diagnose("db").down()).isEmpty();
+    assertThat(poll(0).services()).extracting(ServiceSummary::service).containsExactly("web");
   }
 
   @Test

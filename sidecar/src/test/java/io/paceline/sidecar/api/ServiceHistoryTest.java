@@ -9,6 +9,7 @@ import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.http.internal.catalog.InstanceState;
@@ -29,6 +30,16 @@ class ServiceHistoryTest {
   private final SnapshotBuilder catalog = new SnapshotBuilder();
   private final ServiceHistory history =
       new ServiceHistory(catalog::snapshot, left::contains, () -> now);
+
+  @Test
+  void the_watch_begins_at_the_start_however_late_the_catalog_loads() {
+    catalog.freshness(FreshnessCause.LOADING.unknown("joining"));
+    ServiceHistory late = new ServiceHistory(catalog::snapshot, left::contains, () -> now);
+    now = now.plusSeconds(10);
+    catalog.freshness(Freshness.CURRENT);
+    late.update();
+    assertThat(late.watchingSince()).isEqualTo(Instant.EPOCH);
+  }
 
   @Test
   void a_service_is_listed_as_down_for_24_hours_after_its_last_host_fails() {

@@ -136,6 +136,15 @@ class DiagnosisCommandsTest {
   }
 
   @Test
+  void force_leave_of_an_unknown_member_says_where_it_may_work() throws Exception {
+    try (Agent a = Agents.start("a", "")) {
+      Result result = run(a, "force-leave c");
+      assertThat(result.exitCode()).isEqualTo(6);
+      assertThat(result.err()).contains("no member named \"c\"", "an agent that was running");
+    }
+  }
+
+  @Test
   void why_connects_to_available_instances_and_sends_nothing() throws Exception {
     try (Agent agent = Agents.start("a", "");
         ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {

@@ -92,7 +92,10 @@ class PageIT {
     browser.awaitText(
         "main", text -> text.contains("declared dead") && text.contains("b failed: "));
     browser.go("#/history");
-    browser.awaitText("main", text -> text.contains("b joined") && text.contains("b failed"));
+    // Which of the two it says depends on how long the shared agent has been running.
+    browser.awaitText(
+        "main",
+        text -> text.matches("(?s).*b (joined|was first seen).*") && text.contains("b failed"));
     browser.awaitText("main", text -> text.contains("web (web-2) was registered on b"));
     assertThat(agent.cli("force-leave", "--prune", "b").exitCode()).isZero();
     browser.go("#/");
@@ -161,7 +164,7 @@ class PageIT {
     browser.awaitText("main", text -> text.matches("(?s).*mail\\s+down.*"));
     browser.go("#/");
     browser.awaitText(
-        ".troubles", text -> text.startsWith("c failed; 1 service is down as a result (mail)"));
+        ".troubles", text -> text.startsWith("c failed; 1 service has no live instance (mail)"));
     assertThat(browser.count(".troubles li")).isOne();
     browser.go("#/services/mail");
     browser.awaitText(".names", text -> text.contains("SERVFAIL"));

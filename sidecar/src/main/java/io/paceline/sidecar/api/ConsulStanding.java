@@ -1,0 +1,44 @@
+package io.paceline.sidecar.api;
+
+import io.paceline.catalog.ServiceEntry;
+import io.paceline.catalog.ServiceView;
+import io.paceline.catalog.internal.snapshot.MemberNode;
+import io.paceline.internal.wiring.ConsulIntegration;
+
+/**
+ * What a diagnosis must know about Consul, and cannot read from the catalog.
+ *
+ * @param member this member's name
+ * @param isNodeFailing whether this member cannot make its node alive in Consul
+ * @param mayHide whether ACLs may hide services from the agent's lookups
+ */
+record ConsulStanding(String member, boolean isNodeFailing, boolean mayHide) {
+  /** The standing of an agent whose lookups do not read Consul. */
+  static final ConsulStanding NONE = new ConsulStanding("", false, false);
+
+  static ConsulStanding of(String member, ConsulIntegration consul) {
+    // In a conflict, the node is another process's, and lookups show it as Consul has it.
+    boolean isNodeFailing =
+        consul
+            .registration()
+            .filter(state -> state.isNodeFailing() && !state.conflict())
+            .isPresent();
+    return new ConsulStanding(member, isNodeFailing, consul.client().hasSignOfAcls());
+  }
+
+  /**
+   * Returns whether Consul has the instance as critical, although this agent's lookups do not. They
+   * take their own host to be alive, whatever Consul says.
+   */
+  boolean isOnlyAliveHere(ServiceView view, ServiceEntry entry) {
+    return isNodeFailing && view.freshness().isCurrent() && MemberNode.isOf(member, entry.node());
+  }
+
+  /**
+   * Returns whether the diagnosis may add what gossip knows of a host's instances. Only a current
+   * answer shows that the ACLs have not denied the service.
+   */
+  boolean mayReveal(ServiceView view, String host) {
+    return !mayHide || view.freshness().isCurrent() || host.equals(member);
+  }
+}
