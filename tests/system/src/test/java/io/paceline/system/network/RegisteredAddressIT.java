@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,7 +79,7 @@ class RegisteredAddressIT {
   void guess_is_corrected_once_localhost_responds_and_a_secondary_network_causes_a_warning()
       throws IOException {
     ChildProcess application = startApplication("localhost");
-    application.awaitOutput("ecwid in Consul is 10.2.0.2");
+    application.awaitOutput("ecwid-10-2-0-2 in Consul is 10.2.0.2");
     startConsul(host, "-node=client", "-bind=10.1.0.2", "-data-dir=/run/consul", "-join=" + SERVER);
 
     awaitRegistered(application, "10.1.0.2");
@@ -111,7 +112,9 @@ class RegisteredAddressIT {
               () -> {
                 assertThat(server.run(curl, "-sS", "--noproxy", "*", url))
                     .contains("\"Address\": \"" + address + "\"");
-                assertThat(application.output()).contains(service + " in Consul is " + address);
+                // The name of Ecwid's node ends in the address that it had at first.
+                assertThat(application.output())
+                    .containsPattern(service + "[-0-9]* in Consul is " + Pattern.quote(address));
               });
     }
   }
