@@ -80,7 +80,7 @@ class RestartIT {
       assertThat(after.headers().firstValue("X-Consul-Index"))
           .isPresent()
           .isEqualTo(before.headers().firstValue("X-Consul-Index"));
-      assertThat(Http.get(peer.url("/v1/catalog/nodes"))).doesNotContain("pl_restart");
+      assertThat(Http.get(peer.url("/v1/catalog/nodes"))).doesNotContain("pl_restart", "pl_v");
     }
   }
 

@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param suspicion whether the member is suspect
  * @param crashedNanos when the member became suspect, if there is evidence of a crash; otherwise
  *     null
- * @param restarting whether the member has announced a restart. The node's metadata leaves that tag
- *     out, because a restart must not change the catalog's answers.
+ * @param restarting whether the member has announced a restart
  */
 public record CatalogPeer(
     String name,
@@ -49,6 +48,8 @@ public record CatalogPeer(
   public static CatalogPeer of(
       SwimMember member, Map<String, String> tags, SuspicionLevel suspicion) {
     Map<String, String> meta = new LinkedHashMap<>(tags);
+    // A restart, even one that installs another release, must not change the catalog's answers.
+    meta.remove(CatalogTags.RELEASE);
     boolean restarting = meta.remove(CatalogTags.RESTART) != null;
     NodeEntry node =
         NodeEntry.builder(member.name(), member.address().host(), datacenter(tags))
