@@ -6,6 +6,7 @@ import io.paceline.common.internal.concurrent.Subprocess;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 
@@ -26,18 +27,31 @@ record ScriptCheck(List<String> command) implements Callable<CheckResult>, Check
   }
 
   @Override
-  public CheckResult call() throws IOException, InterruptedException {
+  public CheckResult call() throws IOException, InterruptedException, Aborted {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     int status =
         Subprocess.run(
             new ProcessBuilder(command).redirectErrorStream(true),
             chunk ->
                 output.write(chunk, 0, Math.min(chunk.length, MAX_OUTPUT_BYTES - output.size())));
+    // Ctrl-C, and many supervisors, send the agent's signal to the script too.
+    if (StopSignal.arrivesWithin(signalLag(status))) {
+      throw new Aborted();
+    }
     String text = output.toString(StandardCharsets.UTF_8);
     return switch (status) {
       case 0 -> CheckResult.passing(text);
       case 1 -> CheckResult.warning(text);
       default -> CheckResult.critical(text);
     };
+  }
+
+  /**
+   * Returns how long to wait for the agent's own signal, because a script can exit before the JVM
+   * has run its handler. A status above 128 means a signal, but a script that traps it may exit
+   * with any error.
+   */
+  private static Duration signalLag(int status) {
+    return Duration.ofMillis(status == 0 ? 0 : status > 128 ? 1_000 : 100);
   }
 }

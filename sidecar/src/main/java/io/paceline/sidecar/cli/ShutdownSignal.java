@@ -2,6 +2,7 @@ package io.paceline.sidecar.cli;
 
 import io.paceline.sidecar.agent.Agent;
 import io.paceline.sidecar.agent.ProcessSignal;
+import io.paceline.sidecar.agent.StopSignal;
 import io.paceline.sidecar.log.AgentLog;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +42,7 @@ final class ShutdownSignal {
   }
 
   private void terminate(boolean leaveFirst) {
+    StopSignal.onReceived();
     leave = leaveFirst;
     Runtime.getRuntime().exit(ExitCode.OK.status());
   }

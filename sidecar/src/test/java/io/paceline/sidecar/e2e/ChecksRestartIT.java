@@ -7,7 +7,9 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpServer;
 import io.paceline.testing.Extended;
+import io.paceline.testing.Interop;
 import io.paceline.testing.agent.CheckedApplication;
+import io.paceline.testing.agent.PacelineJar;
 import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,11 +17,15 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests what happens to services and their checks when an agent with a data directory is killed.
@@ -145,6 +151,37 @@ class ChecksRestartIT {
     try (RunningAgent again = RunningAgent.start(directory, "a", options)) {
       await().until(() -> checkIds(again).contains("third"));
       assertThat(checkIds(again)).containsExactlyInAnyOrder("third", "added");
+    }
+  }
+
+  /** The script signals the agent's process group, as a terminal does for Ctrl-C. */
+  @ParameterizedTest
+  @ValueSource(strings = {"-", "'exit 2'"})
+  @Interop // needs setsid
+  void a_script_that_gets_the_agents_signal_keeps_its_last_result(String trap) throws IOException {
+    Path files = Files.createDirectory(directory.resolve("services"));
+    Path go = directory.resolve("go");
+    Files.writeString(
+        files.resolve("web.hcl"),
+        """
+        service {
+          name = "web"
+          check {
+            args = ["sh", "-c", "trap %s INT; if test -e $0; then kill -INT -$PPID; fi", "%s"]
+            interval = "100ms"
+          }
+        }
+        """
+            .formatted(trap, go));
+    List<String> program = new ArrayList<>(List.of("setsid"));
+    program.addAll(PacelineJar.program());
+    String[] options = {"--enable-local-script-checks", "--service-dir", files.toString()};
+    try (RunningAgent agent = RunningAgent.start(program, directory, "a", options)) {
+      agent.awaitLog("is now passing");
+      Files.createFile(go);
+
+      assertThat(agent.awaitEnd()).isZero();
+      assertThat(agent.log()).doesNotContain("is now critical");
     }
   }
 

@@ -24,7 +24,12 @@ public sealed interface CheckSource
    * Marker interface for callbacks that run an external program. As in Consul, the check type is
    * {@code script}.
    */
-  interface Script {}
+  interface Script {
+    /** Thrown by a run that says nothing about the service. The check keeps its last result. */
+    final class Aborted extends Exception {
+      private static final long serialVersionUID = 1L;
+    }
+  }
 
   /**
    * Mirrors the health of another instance or a node.
