@@ -15,14 +15,18 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** The TLS settings that a command uses to verify an agent's HTTPS certificate. */
-record AgentTrust(SSLSocketFactory sockets, HostnameVerifier names) {
+/**
+ * The TLS settings that a command uses to verify an agent's HTTPS certificate.
+ *
+ * @param file the trusted certificates, or null for the default CAs
+ */
+record AgentTrust(@Nullable Path file, SSLSocketFactory sockets, HostnameVerifier names) {
   /**
    * Trusts any certificate that the given CA has issued for the agent's address. If the file is
    * null, the default CAs are used.
    */
   static AgentTrust ofAuthority(@Nullable Path file) throws IOException {
-    return new AgentTrust(sockets(file), HttpsURLConnection.getDefaultHostnameVerifier());
+    return new AgentTrust(file, sockets(file), HttpsURLConnection.getDefaultHostnameVerifier());
   }
 
   /**
@@ -33,7 +37,7 @@ record AgentTrust(SSLSocketFactory sockets, HostnameVerifier names) {
     SSLSocketFactory sockets = sockets(file);
     try (InputStream pem = Files.newInputStream(file)) {
       Certificate pinned = CertificateFactory.getInstance("X.509").generateCertificate(pem);
-      return new AgentTrust(sockets, (_, session) -> presents(session, pinned));
+      return new AgentTrust(file, sockets, (_, session) -> presents(session, pinned));
     } catch (CertificateException e) {
       throw new IOException(file + " does not begin with a certificate", e);
     }

@@ -19,6 +19,8 @@ import io.paceline.testing.Interop;
 import io.paceline.testing.Promise;
 import io.paceline.testing.Secrets;
 import io.paceline.testing.TestCa;
+import io.paceline.testing.agent.InProcessCommand;
+import io.paceline.testing.agent.PacelineJar.Result;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -62,6 +64,12 @@ class HttpOptionsTest {
       List<String> command = List.of("members", "--json", "--http-addr", address);
       assertThat(PacelineCommand.run(with(command, "--http-ca-file", ca.file().toString())))
           .isZero();
+      Path stranger = new TestCa(directory, "stranger").file();
+      Result refused =
+          InProcessCommand.start(with(command, "--http-ca-file", stranger.toString())).finish();
+      assertThat(refused.err())
+          .contains("issuer is not trusted", "the CAs in " + stranger)
+          .doesNotContain("PKIX");
       assertThat(PacelineCommand.run(command)).isEqualTo(5); // the certificate is not trusted
     }
   }

@@ -8,16 +8,12 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.internal.probe.Probe;
-import io.paceline.common.internal.tls.HostTrust;
+import io.paceline.common.internal.tls.CertificateFailure;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertPathValidatorException;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
-import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +24,7 @@ import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
@@ -106,24 +103,14 @@ final class ProbeTls {
   /**
    * Translates two of Netty's handshake exceptions: {@code ClosedChannelException}, which has no
    * message, and {@code NotSslRecordException}, whose message includes data from the server. Also
-   * translates the JDK's rejections of a certificate chain, whose messages are full of class names.
+   * explains a rejected certificate.
    */
   private static Throwable handshakeFailure(Throwable cause, Probe.Tls tls) {
-    for (Throwable link = cause; link != null; link = link.getCause()) {
-      if (isUnknownIssuer(link)) {
-        String trusted =
-            tls.authorities().isEmpty() ? HostTrust.describeDefault() : "the check's own CAs";
-        return new SSLException(
-            "the certificate's issuer is not trusted: the server's chain does not lead to "
-                + trusted,
-            cause);
-      }
-      if (link instanceof CertPathValidatorException invalid) {
-        String date =
-            invalid.getCause() instanceof CertificateException e ? " (" + e.getMessage() + ")" : "";
-        return new SSLException(
-            "the certificate is invalid: " + invalid.getMessage() + date, cause);
-      }
+    String trusted =
+        tls.authorities().isEmpty() ? CertificateFailure.describeCas(null) : "the check's own CAs";
+    Optional<SSLHandshakeException> rejected = CertificateFailure.explain(cause, trusted);
+    if (rejected.isPresent()) {
+      return rejected.get();
     }
     if (cause instanceof ClosedChannelException) {
       return new SSLException("Remote host terminated the handshake", cause);
@@ -131,12 +118,6 @@ final class ProbeTls {
     return cause instanceof NotSslRecordException
         ? new SSLException("Unsupported or unrecognized SSL message", cause)
         : cause;
-  }
-
-  private static boolean isUnknownIssuer(Throwable failure) {
-    return failure instanceof CertPathBuilderException
-        || (failure instanceof CertPathValidatorException invalid
-            && invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR);
   }
 
   private static SSLContext context(Probe.Tls tls) {

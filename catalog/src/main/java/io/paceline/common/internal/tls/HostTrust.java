@@ -44,10 +44,10 @@ public final class HostTrust implements X509TrustManager {
   }
 
   /** Names the CAs that the process trusts by default, for an error message. */
-  public static String describeDefault() {
+  static String describeDefault() {
     HostTrust trust = installed;
     if (trust != null) {
-      return "the CAs in " + trust.store;
+      return CertificateFailure.describeCas(trust.store);
     }
     String file = System.getProperty("javax.net.ssl.trustStore");
     return file == null ? "the JVM's trust store" : "the trust store " + file;

@@ -135,7 +135,7 @@ class LauncherIT {
       String own = " JDK_JAVA_OPTIONS=-Djavax.net.ssl.trustStore=" + JDK_CAS;
       for (String other : List.of(" SSL_CERT_FILE=", own)) {
         assertThat(PacelineJar.finish(with.apply(command + other + " @ members")).err())
-            .contains("its certificate is not trusted");
+            .contains("the certificate's issuer is not trusted");
       }
     }
   }
