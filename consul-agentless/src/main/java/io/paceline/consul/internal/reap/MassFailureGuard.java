@@ -35,8 +35,12 @@ final class MassFailureGuard {
    */
   boolean isTripped(long nowNanos, int alive) {
     deaths.values().removeIf(diedAt -> nowNanos - diedAt > WINDOW_NANOS);
-    int known = alive + deaths.size();
+    return isMassFailure(deaths.size(), alive);
+  }
+
+  static boolean isMassFailure(int failed, int alive) {
+    int known = alive + failed;
     int tolerated = Math.max(MIN_DEATHS, known * DEATHS_PERCENT / 100);
-    return deaths.size() > tolerated || alive * 2 < known;
+    return failed > tolerated || alive * 2 < known;
   }
 }

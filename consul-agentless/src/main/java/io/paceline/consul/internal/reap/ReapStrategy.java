@@ -28,9 +28,9 @@ final class ReapStrategy {
     /** The member has left the cluster, or has stopped using Consul. */
     LEFT,
     /**
-     * Gossip has reported nothing that we trust. A failure does not count if this member seemed
-     * isolated at the time, or if too many members failed at once. No report counts once the owner
-     * has registered again.
+     * Gossip has reported nothing that we trust. A failure does not count while this member seems
+     * isolated, or if too many members failed at once. No report counts once the owner has
+     * registered again.
      */
     NONE
   }
