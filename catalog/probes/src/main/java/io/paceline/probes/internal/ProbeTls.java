@@ -9,11 +9,10 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.paceline.catalog.HostAndPort;
 import io.paceline.catalog.internal.probe.Probe;
 import io.paceline.common.internal.tls.CertificateFailure;
+import io.paceline.common.internal.tls.KeyStores;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +25,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Performs the TLS handshake of a probe's connection. */
@@ -126,24 +125,14 @@ final class ProbeTls {
         return SSLContext.getDefault();
       }
       SSLContext context = SSLContext.getInstance("TLS");
-      TrustManagerFactory trust =
-          tls.verifies() ? trusting(tls.authorities()) : InsecureTrustManagerFactory.INSTANCE;
-      context.init(null, trust.getTrustManagers(), null);
+      TrustManager[] trust =
+          tls.verifies()
+              ? new TrustManager[] {KeyStores.trusting(tls.authorities())}
+              : InsecureTrustManagerFactory.INSTANCE.getTrustManagers();
+      context.init(null, trust, null);
       return context;
     } catch (GeneralSecurityException | IOException e) {
       throw new CompletionException(e);
     }
-  }
-
-  private static TrustManagerFactory trusting(List<Certificate> authorities)
-      throws GeneralSecurityException, IOException {
-    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-    store.load(null, null);
-    for (Certificate authority : authorities) {
-      store.setCertificateEntry("ca-" + store.size(), authority);
-    }
-    var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    factory.init(store);
-    return factory;
   }
 }

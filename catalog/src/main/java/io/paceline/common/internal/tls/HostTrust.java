@@ -87,7 +87,7 @@ public final class HostTrust implements X509TrustManager {
   private synchronized X509TrustManager load() throws CertificateException {
     if (loaded == null) {
       try {
-        loaded = PemBundle.trust(authorities());
+        loaded = KeyStores.trusting(authorities());
       } catch (IOException | GeneralSecurityException e) {
         throw new CertificateException(
             "the host has no usable CAs: "

@@ -9,8 +9,6 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.SignatureException;
 import java.security.cert.Certificate;
-import java.security.cert.X509Certificate;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -19,7 +17,6 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +36,7 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
   /** Parses the files. If one is invalid, the exception message identifies it. */
   LoadedTls load() throws IOException {
     try {
-      X509TrustManager trust = ca == null ? null : trust(ca.certificates());
+      X509TrustManager trust = ca == null ? null : KeyStores.trusting(ca.certificates());
       X509TrustManager verifier = trust == null ? HostTrust.installed() : trust;
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
@@ -54,21 +51,10 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
     }
   }
 
-  static X509TrustManager trust(Collection<X509Certificate> authorities)
-      throws IOException, GeneralSecurityException {
-    KeyStore trusted = emptyStore();
-    for (Certificate authority : authorities) {
-      trusted.setCertificateEntry("ca-" + trusted.size(), authority);
-    }
-    var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    factory.init(trusted);
-    return (X509TrustManager) factory.getTrustManagers()[0];
-  }
-
   private static KeyManager[] keys(PemFile certificate, PemFile key)
       throws IOException, GeneralSecurityException {
     PrivateKeyEntry entry = keyEntry(certificate, key);
-    KeyStore store = emptyStore();
+    KeyStore store = KeyStores.empty();
     store.setKeyEntry("own", entry.getPrivateKey(), NO_PASSWORD, entry.getCertificateChain());
     var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     factory.init(store, NO_PASSWORD);
@@ -108,16 +94,6 @@ record PemBundle(@Nullable PemFile ca, @Nullable PemFile certificate, @Nullable 
     } catch (InvalidKeyException | SignatureException _) {
       return false; // the algorithms or key sizes differ
     }
-  }
-
-  /**
-   * Returns an empty in-memory key store. It uses JKS because PKCS #12 would waste 10,000 hash
-   * rounds on the empty password.
-   */
-  private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-    KeyStore store = KeyStore.getInstance("JKS");
-    store.load(null, NO_PASSWORD);
-    return store;
   }
 
   @Override
