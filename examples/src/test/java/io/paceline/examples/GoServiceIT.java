@@ -47,14 +47,14 @@ class GoServiceIT {
       ChildProcess shop = start("shop", program(), "-http", http, "-dns", dns, "-call", "orders");
       shop.awaitOutput(ANSWER).awaitOutput(ONE_INSTANCE);
 
-      awaitAfter(orders::kill, shop, NO_INSTANCES);
-      awaitAfter(orders::startAgain, shop, ONE_INSTANCE);
+      shop.awaitOutputAfter(orders::kill, NO_INSTANCES);
+      shop.awaitOutputAfter(orders::startAgain, ONE_INSTANCE);
 
       // Without a data directory, the agent forgets its registrations.
-      awaitAfter(agent::restart, orders, "registered orders");
-      awaitAfter(() -> {}, shop, ANSWER);
+      orders.awaitOutputAfter(agent::restart, "registered orders");
+      shop.awaitNextOutput(ANSWER);
 
-      awaitAfter(orders::terminate, shop, NO_INSTANCES);
+      shop.awaitOutputAfter(orders::terminate, NO_INSTANCES);
       assertThat(orders.awaitExit()).isZero();
     }
   }
@@ -67,17 +67,5 @@ class GoServiceIT {
     processes.add(
         ChildProcess.start(new ProcessBuilder(command), directory.resolve(name + ".log")));
     return processes.getLast();
-  }
-
-  private interface Event {
-    void happen() throws IOException;
-  }
-
-  /** Waits for the text, ignoring what the process has printed before the event. */
-  private static void awaitAfter(Event event, ChildProcess process, String text)
-      throws IOException {
-    int seen = process.output().length();
-    event.happen();
-    process.await(text, () -> process.output().indexOf(text, seen) >= 0);
   }
 }

@@ -36,19 +36,19 @@ class PythonServiceIT {
         RunningAgent b = RunningAgent.start(directory, "b", "--join", a.gossip())) {
       ChildProcess orders = service(a, "orders");
       ChildProcess shop = service(b, "shop", "--call", "orders");
-      awaitNext(shop, ANSWER);
+      shop.awaitNextOutput(ANSWER);
       assertThat(shop.output()).contains("orders 1.0 at 127.0.0.1:");
 
       orders.kill();
       // This line shows that the closed connection ended the lease, and not its TTL.
       a.awaitLog("removed instance orders-\\d+: its application has disconnected");
-      awaitNext(shop, NO_INSTANCES);
+      shop.awaitNextOutput(NO_INSTANCES);
 
       orders.startAgain();
-      awaitNext(shop, ANSWER);
+      shop.awaitNextOutput(ANSWER);
       orders.terminate();
       assertThat(orders.awaitExit()).isZero();
-      awaitNext(shop, NO_INSTANCES);
+      shop.awaitNextOutput(NO_INSTANCES);
     }
   }
 
@@ -76,11 +76,5 @@ class PythonServiceIT {
         ChildProcess.start(new ProcessBuilder(command), directory.resolve(name + ".log"));
     services.add(service);
     return service;
-  }
-
-  /** Waits for the text, ignoring what the process has printed so far. */
-  private static void awaitNext(ChildProcess process, String text) {
-    int seen = process.output().length();
-    process.await(text, () -> process.output().indexOf(text, seen) >= 0);
   }
 }

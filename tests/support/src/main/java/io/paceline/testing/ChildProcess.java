@@ -39,6 +39,11 @@ public final class ChildProcess {
     boolean holds() throws Exception;
   }
 
+  /** Something that a test does, and that makes the process print. */
+  public interface Event {
+    void happen() throws IOException;
+  }
+
   /**
    * A single run of the program.
    *
@@ -170,8 +175,24 @@ public final class ChildProcess {
 
   /** Waits until the given text appears in the current run's output. Returns this object. */
   public ChildProcess awaitOutput(String text) {
-    await('"' + text + '"', () -> output().indexOf(text, run.logOffset) >= 0);
+    awaitOutputFrom(run.logOffset, text);
     return this;
+  }
+
+  /** Waits for the text, ignoring what the process has printed so far. */
+  public void awaitNextOutput(String text) {
+    awaitOutputFrom(output().length(), text);
+  }
+
+  /** Causes an event and waits for the text, ignoring what the process has printed before. */
+  public void awaitOutputAfter(Event event, String text) throws IOException {
+    int seen = output().length();
+    event.happen();
+    awaitOutputFrom(seen, text);
+  }
+
+  private void awaitOutputFrom(int offset, String text) {
+    await('"' + text + '"', () -> output().indexOf(text, offset) >= 0);
   }
 
   /** Waits until a condition holds. Fails immediately if the process exits first. */
