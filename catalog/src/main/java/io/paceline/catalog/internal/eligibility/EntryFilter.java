@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EntryFilter implements Predicate<ServiceEntry> {
   /** The filter without conditions. */
-  public static final EntryFilter ALL = new EntryFilter(List.of(), _ -> true);
+  public static final EntryFilter ALL = new EntryFilter(List.of());
 
   /** A condition whose rule follows from its name and value, so only those decide equality. */
   private record Field(String name, String value, Predicate<ServiceEntry> rule)
@@ -39,30 +39,30 @@ public final class EntryFilter implements Predicate<ServiceEntry> {
   /** Each is a {@link Field}, or a predicate of the application. */
   private final List<Predicate<? super ServiceEntry>> conditions;
 
-  private final Predicate<ServiceEntry> rule;
-
-  private EntryFilter(
-      List<Predicate<? super ServiceEntry>> conditions, Predicate<ServiceEntry> rule) {
+  private EntryFilter(List<Predicate<? super ServiceEntry>> conditions) {
     this.conditions = conditions;
-    this.rule = rule;
   }
 
   /** Returns a filter whose {@code rule} tests that the field has the value. */
   public static EntryFilter of(String field, String value, Predicate<ServiceEntry> rule) {
-    return new EntryFilter(List.of(new Field(field, requireNonNull(value, field), rule)), rule);
+    return new EntryFilter(List.of(new Field(field, requireNonNull(value, field), rule)));
   }
 
   @Override
   public boolean test(ServiceEntry entry) {
-    return rule.test(entry);
+    for (Predicate<? super ServiceEntry> condition : conditions) {
+      if (!condition.test(entry)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   @Override
   public EntryFilter and(Predicate<? super ServiceEntry> other) {
     List<Predicate<? super ServiceEntry>> more =
         other instanceof EntryFilter known ? known.conditions : List.of(other);
-    return new EntryFilter(
-        Stream.concat(conditions.stream(), more.stream()).toList(), rule.and(other));
+    return new EntryFilter(Stream.concat(conditions.stream(), more.stream()).toList());
   }
 
   /** Names the conditions that reject any of the entries, such as {@code tag=prod}. */
