@@ -6,12 +6,12 @@ import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.NodePlaceholder;
+import io.paceline.gossip.internal.wire.MsgpackWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * Shorter forms of an instance, for a record that has outgrown its limit since it was registered.
@@ -51,27 +51,30 @@ final class ShortRecords {
   static ServiceInstance shortest(ServiceInstance instance) {
     ServiceInstance rest =
         withChecks(instance, check -> check.toBuilder().output("").notes("").build());
-    while (RecordCodec.encode(rest).size() > CatalogLimits.RECORD_BYTES) {
-      ServiceInstance whole = rest;
-      List<String> texts =
-          Stream.of(whole.meta().values(), whole.meta().keySet(), whole.tags())
-              .flatMap(each -> each.stream())
-              .toList();
-      if (texts.isEmpty()) {
+    int excess = RecordCodec.encode(rest).size() - CatalogLimits.RECORD_BYTES;
+    Map<String, String> meta = new LinkedHashMap<>(rest.meta());
+    List<String> tags = new ArrayList<>(rest.tags());
+    List<Text> texts = new ArrayList<>();
+    meta.forEach((key, value) -> texts.add(Text.of(() -> meta.remove(key), key, value)));
+    tags.forEach(tag -> texts.add(Text.of(() -> tags.remove(tag), tag)));
+    texts.sort(comparingInt(Text::bytes).reversed());
+    for (Text text : texts) {
+      if (excess <= 0) {
         break;
       }
-      rest = without(whole, texts.stream().max(comparingInt(String::length)).orElseThrow());
+      text.drop().run();
+      excess -= text.bytes();
     }
-    return rest;
+    return InstanceBuilder.from(rest).meta(meta).tags(tags).build();
   }
 
-  private static ServiceInstance without(ServiceInstance instance, String text) {
-    Map<String, String> meta = new LinkedHashMap<>(instance.meta());
-    List<String> tags = new ArrayList<>(instance.tags());
-    if (!meta.values().remove(text) && meta.remove(text) == null) {
-      tags.remove(text);
+  /** A tag or a metadata entry, with its size in a record. */
+  private record Text(Runnable drop, int bytes) {
+    static Text of(Runnable drop, String... parts) {
+      MsgpackWriter encoded = new MsgpackWriter();
+      List.of(parts).forEach(encoded::string);
+      return new Text(drop, encoded.size());
     }
-    return InstanceBuilder.from(instance).meta(meta).tags(tags).build();
   }
 
   private static ServiceInstance withChecks(

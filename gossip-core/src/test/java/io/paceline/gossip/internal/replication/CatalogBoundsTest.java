@@ -51,6 +51,28 @@ class CatalogBoundsTest {
     assertThat(node("n1").registrations()).containsExactly(padded("big", 6_000));
   }
 
+  @Test
+  void a_full_record_makes_room_for_a_drain_with_as_few_tags_as_possible() {
+    cluster.startMany(2);
+    List<String> tags = IntStream.range(0, 6_000).mapToObj("%04d"::formatted).toList();
+    ServiceInstance.Builder tagged = padded("full", 0).toBuilder().meta(Map.of()).tags(tags);
+    // Each tag takes 5 bytes.
+    int free = CatalogLimits.RECORD_BYTES - RecordCodec.encode(tagged.build()).size();
+    ServiceInstance full =
+        tagged
+            .tags(IntStream.range(0, 6_000 + free / 5).mapToObj("%04d"::formatted).toList())
+            .build();
+    node("n1").register(full);
+
+    node("n1")
+        .register(InstanceBuilder.from(full).drainingUntil(Instant.ofEpochMilli(1L << 40)).build());
+
+    ServiceInstance drained = node("n1").registrations().getFirst();
+    assertThat(drained.drainingUntil()).isPresent();
+    assertThat(drained.tags()).hasSizeLessThan(full.tags().size());
+    assertThat(CatalogLimits.RECORD_BYTES - RecordCodec.encode(drained).size()).isBetween(0, 4);
+  }
+
   /**
    * A failed check often has long output, which must not prevent its status from being published.
    */
