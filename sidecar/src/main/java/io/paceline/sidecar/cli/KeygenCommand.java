@@ -64,7 +64,12 @@ final class KeygenCommand implements Runnable {
   private static void write(Path file, String keyring) {
     try {
       Files.createFile(file, AtomicFile.ownerOnly("rw-------"));
-      Files.writeString(file, keyring, StandardCharsets.UTF_8, StandardOpenOption.WRITE);
+      try {
+        Files.writeString(file, keyring, StandardCharsets.UTF_8, StandardOpenOption.WRITE);
+      } catch (IOException e) {
+        Files.delete(file); // otherwise the next attempt would take it for a key in use
+        throw e;
+      }
     } catch (FileAlreadyExistsException _) {
       throw failure(file, "it exists already, and agents may need the key in it: use another name");
     } catch (IOException e) {

@@ -14,6 +14,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -60,6 +61,22 @@ class CliErrorsIT {
     assertThat(full.waitFor()).isEqualTo(1);
     assertThat(unread.errorReader().readAllAsString()).isEmpty();
     assertThat(unread.waitFor()).isZero();
+  }
+
+  /** A size limit of zero stands in for a full disk: files can be created, but not written. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void keygen_leaves_no_file_if_it_cannot_write_the_key(@TempDir Path directory) throws Exception {
+    Path file = directory.resolve("key");
+    ProcessBuilder keygen = PacelineJar.command(List.of("keygen", "--file", file.toString()));
+    List<String> limited = new ArrayList<>(List.of("sh", "-c", "ulimit -f 0; exec \"$@\"", "sh"));
+    limited.addAll(keygen.command());
+
+    Process process = keygen.command(limited).start();
+
+    assertThat(process.errorReader().readAllAsString()).contains("could not create key file");
+    assertThat(process.waitFor()).isEqualTo(4);
+    assertThat(file).doesNotExist();
   }
 
   /** Netty warns about a host without a hardware address while the options are being read. */
