@@ -26,7 +26,7 @@ record FailingCheck(
         InstanceState state = InstanceState.valueOf(check.state().toUpperCase(Locale.ROOT));
         if (state.isProblem() && !failed.contains(host.name())) {
           Optional<Onset> since =
-              history.onset(new ServiceHistory.CheckKey(host.name(), check.name()), state);
+              history.onset(new StateTimes.CheckKey(host.name(), check.name()), state);
           checks.add(
               new FailingCheck(
                   host.name(),

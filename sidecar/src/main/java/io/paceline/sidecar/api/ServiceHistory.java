@@ -1,7 +1,6 @@
 package io.paceline.sidecar.api;
 
 import io.paceline.catalog.CatalogSnapshot;
-import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.NodeEntry;
 import io.paceline.catalog.ServiceCatalog;
 import io.paceline.catalog.ServiceEntry;
@@ -25,7 +24,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -33,12 +31,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedCollection;
 import java.util.Set;
-import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Records changes to the instances in the gossip catalog since this agent started. This is needed
@@ -54,15 +50,6 @@ public final class ServiceHistory {
   static final int MAX_SERVICES = 1_024;
   private static final int MAX_LOST_INSTANCES = 4_096;
   private static final int MAX_EVENTS = 256;
-
-  /**
-   * How long after a member appears its instances and checks may still be arriving. Peers fetch
-   * them separately, usually within a second.
-   */
-  static final Duration ARRIVAL = Duration.ofSeconds(30);
-
-  private static final Set<InstanceState> UNHEALTHY =
-      EnumSet.of(InstanceState.MAINTENANCE, InstanceState.CRITICAL, InstanceState.WARNING);
 
   /**
    * A service that has no instances left. Records the node that ran the last instance, and when
@@ -113,9 +100,6 @@ public final class ServiceHistory {
     }
   }
 
-  /** Identifies a node check. Gossip and Consul give it the same name, but not the same ID. */
-  record CheckKey(String member, String name) {}
-
   /**
    * The most recent changes.
    *
@@ -159,10 +143,8 @@ public final class ServiceHistory {
   private final Deque<Change> lost = new ArrayDeque<>();
   private final Deque<Change> events = new ArrayDeque<>();
   private long eventCount;
-  private final Onsets<InstanceKey> instances = new Onsets<>();
-  private final Onsets<CheckKey> nodeChecks = new Onsets<>();
-  private final Map<String, Instant> presentSince = new HashMap<>();
   private CatalogSnapshot previous = new SnapshotBuilder().snapshot();
+  private final StateTimes times = new StateTimes(this::isLoading);
 
   /**
    * Creates an empty history.
@@ -209,12 +191,12 @@ public final class ServiceHistory {
   }
 
   private synchronized Map<InstanceState, Onset> onsets(InstanceKey instance) {
-    return instances.of(instance);
+    return times.of(instance);
   }
 
   /** Returns when a node check entered a state, if gossip has reported it. */
-  synchronized Optional<Onset> onset(CheckKey check, InstanceState state) {
-    return Optional.ofNullable(nodeChecks.of(check).get(state));
+  synchronized Optional<Onset> onset(StateTimes.CheckKey check, InstanceState state) {
+    return times.of(check, state);
   }
 
   /** Returns when the agent started. No recorded time is earlier. */
@@ -250,11 +232,10 @@ public final class ServiceHistory {
   synchronized List<Change> unhealthy() {
     update();
     List<Change> changes = new ArrayList<>();
-    for (String service :
-        instances.subjects().stream().map(InstanceKey::service).distinct().toList()) {
+    for (String service : times.troubledServices()) {
       for (ServiceEntry entry : previous.service(service).entries()) {
         InstanceState health = InstanceState.ofChecks(entry);
-        Onset onset = instances.of(InstanceKey.of(entry)).get(health);
+        Onset onset = times.of(InstanceKey.of(entry)).get(health);
         if (onset != null) {
           changes.add(Change.of(health.text(), entry, onset.at()));
         }
@@ -317,93 +298,48 @@ public final class ServiceHistory {
     return clock.instant().truncatedTo(ChronoUnit.MILLIS);
   }
 
+  /** Returns whether the changes since the previous snapshot belong to the initial sync. */
+  private boolean isLoading() {
+    return previous.freshness().isUnknown();
+  }
+
   private void noteNode(Difference<NodeEntry> node, CatalogSnapshot current, Instant now) {
     String name = node.latest().name();
-    Map<CheckKey, InstanceState> before = checksOf(node.before());
-    if (!isPresent(name, current)) {
-      if (presentSince.containsKey(name) && !isArriving(name, now)) {
-        // What did not come back after the member's last absence was deregistered meanwhile.
-        instances.forgetHidden(key -> key.member().equals(name));
-        nodeChecks.forgetHidden(key -> key.member().equals(name));
-      }
-      presentSince.remove(name);
-      before.keySet().forEach(hasLeft.test(name) ? nodeChecks::remove : nodeChecks::hide);
-      return;
+    if (isPresent(name, current)) {
+      times.onMember(node.before(), node.latest(), now);
+    } else {
+      times.onMemberGone(name, node.before(), hasLeft.test(name), now);
     }
-    presentSince.putIfAbsent(name, now);
-    Map<CheckKey, InstanceState> after = checksOf(node.after());
-    before.keySet().stream().filter(key -> !after.containsKey(key)).forEach(nodeChecks::remove);
-    boolean isArriving = isArriving(name, now);
-    after.forEach(
-        (key, state) -> {
-          boolean isFirstSight = isArriving && !before.containsKey(key);
-          if (isFirstSight) {
-            nodeChecks.restore(key);
-          }
-          nodeChecks.put(key, Set.of(state), new Onset(now, isFirstSight));
-        });
-  }
-
-  /** Of several checks with one name, the worst counts. */
-  private static Map<CheckKey, InstanceState> checksOf(@Nullable NodeEntry node) {
-    Map<CheckKey, InstanceState> states = new HashMap<>();
-    if (node != null && !node.crashed()) {
-      for (CheckReport check : node.checks()) {
-        states.merge(
-            new CheckKey(node.name(), check.name()),
-            InstanceState.of(check),
-            BinaryOperator.minBy(Comparator.naturalOrder()));
-      }
-    }
-    return states;
-  }
-
-  /** Returns whether what appears on a member now may have been there before this agent saw it. */
-  private boolean isArriving(String member, Instant now) {
-    return previous.freshness().isUnknown()
-        || now.isBefore(presentSince.getOrDefault(member, now).plus(ARRIVAL));
   }
 
   private void noteInstance(
       Difference<ServiceEntry> instance, CatalogSnapshot current, Instant now) {
-    ServiceEntry before = instance.before();
     ServiceEntry entry = instance.latest();
     if (instance.after() == null) {
       noteRemoval(entry, current, now);
       return;
     }
-    InstanceKey key = InstanceKey.of(entry);
-    boolean isFirstSight = before == null && isArriving(key.member(), now);
-    Optional<InstanceState> earlier =
-        isFirstSight
-            ? instances.restore(key).map(ServiceHistory::health)
-            : Optional.ofNullable(before).map(InstanceState::ofChecks);
-    instances.put(key, InstanceState.allOf(entry), new Onset(now, isFirstSight));
-
+    Optional<InstanceState> earlier = times.onInstance(instance.before(), entry, now);
     InstanceState health = InstanceState.ofChecks(entry);
     if (earlier.isPresent()) {
       if (earlier.get() != health) {
         addEvent(Change.of(health.text(), entry, now));
       }
-    } else if (!previous.freshness().isUnknown() && isPresent(key.member(), previous)) {
+    } else if (!isLoading() && isPresent(InstanceKey.of(entry).member(), previous)) {
       // The instances of the initial sync, and those that a member brings along, are not new.
       addEvent(Change.of("registered", entry, now));
     }
   }
 
-  private static InstanceState health(Set<InstanceState> states) {
-    return states.stream().filter(UNHEALTHY::contains).findAny().orElse(InstanceState.PASSING);
-  }
-
   private void noteRemoval(ServiceEntry entry, CatalogSnapshot current, Instant now) {
     InstanceKey key = InstanceKey.of(entry);
     if (!lostItsMember(entry, current)) {
-      instances.remove(key);
+      times.remove(key);
       addEvent(Change.of("deregistered", entry, now));
     } else if (hasLeft.test(key.member())) {
-      instances.remove(key);
+      times.remove(key);
     } else {
-      instances.hide(key);
+      times.hide(key);
       add(lost, MAX_LOST_INSTANCES, Change.of(InstanceState.LOST.text(), entry, now));
     }
   }

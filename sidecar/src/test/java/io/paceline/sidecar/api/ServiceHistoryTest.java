@@ -13,9 +13,9 @@ import io.paceline.catalog.internal.snapshot.FreshnessCause;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.SnapshotBuilder;
 import io.paceline.http.internal.catalog.InstanceState;
-import io.paceline.sidecar.api.ServiceHistory.CheckKey;
 import io.paceline.sidecar.api.ServiceHistory.Down;
 import io.paceline.sidecar.api.ServiceHistory.Fate;
+import io.paceline.sidecar.api.StateTimes.CheckKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -219,7 +219,7 @@ class ServiceHistoryTest {
     catalog.freshness(Freshness.CURRENT);
     catalog.putNode(node(member));
     history.update();
-    now = now.plus(ServiceHistory.ARRIVAL);
+    now = now.plus(StateTimes.ARRIVAL);
   }
 
   private static ServiceInstance checked(String service, HealthStatus health) {
