@@ -1,8 +1,9 @@
 package io.paceline.sidecar.cli;
 
+import io.paceline.common.internal.concurrent.LoggingScheduler;
 import io.paceline.common.internal.concurrent.OwnedThreads;
 import java.lang.management.ManagementFactory;
-import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Requests a full collection whenever the heap has grown. Java 25's serial collector enlarges the
@@ -14,8 +15,6 @@ import java.time.Duration;
  * live data grows. It is also the only time at which the JVM resizes the young generation.
  */
 final class OldGarbage {
-  private static final Duration INTERVAL = Duration.ofSeconds(1);
-
   /** Less growth is not worth a pause. */
   private static final long TOLERATED_BYTES = 4 << 20;
 
@@ -24,18 +23,8 @@ final class OldGarbage {
 
   /** Watches the heap for the rest of the process's life. */
   static void collectInBackground() {
-    OwnedThreads.daemon("paceline-heap", new OldGarbage()::watch).start();
-  }
-
-  private void watch() {
-    try {
-      while (true) {
-        Thread.sleep(INTERVAL);
-        collectIfHeapGrew();
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    new LoggingScheduler(new OwnedThreads("paceline-heap"))
+        .scheduleWithFixedDelay(new OldGarbage()::collectIfHeapGrew, 1, 1, TimeUnit.SECONDS);
   }
 
   void collectIfHeapGrew() {
