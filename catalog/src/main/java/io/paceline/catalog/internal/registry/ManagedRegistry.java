@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.paceline.catalog.CheckReport;
 import io.paceline.catalog.ServiceInstance;
+import io.paceline.catalog.internal.snapshot.ChangeToken;
 import io.paceline.catalog.internal.snapshot.InstanceBuilder;
 import io.paceline.catalog.internal.snapshot.Origin;
 import io.paceline.catalog.registry.Acknowledgements;
@@ -39,6 +40,9 @@ public interface ManagedRegistry extends ServiceRegistry {
    * same list is returned until one of them changes.
    */
   List<RegisteredService> find(ServiceAttribute attribute, String value);
+
+  /** Returns a token that differs after any change to the services, their checks or the node's. */
+  ChangeToken changeToken();
 
   /** Returns the local check with the given ID. If several share it, {@link #find}'s first wins. */
   default Optional<RegisteredCheck> check(String id) {

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Builds the check lists for API responses. As in Consul, an instance's node checks come first, and
@@ -74,23 +73,16 @@ public final class CheckLists {
    * @param instances at least those for which {@link #hasCheck} holds, in the catalog's order
    */
   List<CheckJson> ofNodes(
-      List<NodeEntry> nodes, Stream<ServiceEntry> instances, Predicate<String> status) {
+      List<NodeEntry> nodes, List<ServiceEntry> instances, Predicate<String> status) {
     // Usually few checks are wanted, so skip the other instances before converting anything.
     Map<String, List<ServiceEntry>> byNode =
-        instances
+        instances.stream()
             .filter(entry -> hasCheck(entry, status))
             .collect(Collectors.groupingBy(entry -> entry.node().name()));
-    boolean wantsSerfHealth = status.test(SERF_HEALTH.status().text());
     return nodes.stream()
-        .filter(node -> wantsSerfHealth || byNode.containsKey(node.name()) || mayHaveChecks(node))
         .flatMap(node -> ofNode(node, byNode.getOrDefault(node.name(), List.of())).stream())
         .filter(check -> status.test(check.status()))
         .toList();
-  }
-
-  /** Returns whether a node can have checks other than its instances' and {@code serfHealth}. */
-  private boolean mayHaveChecks(NodeEntry node) {
-    return !node.checks().isEmpty() || node.name().equals(self);
   }
 
   /** Returns whether an instance can affect the list of the checks that have a wanted status. */

@@ -156,6 +156,23 @@ class CatalogWriteApiTest {
   }
 
   @Test
+  void failing_checks_are_listed_once_each_in_the_order_of_their_nodes() {
+    String failingService =
+        ", 'Service': {'Service': 'db'}, 'Check': {'Name': 'sql', 'ServiceID': 'db'}";
+    register("'Node': 'Z', 'Address': '::1', 'Check': {'Name': 'ping'}");
+    register("'Node': 'Z', 'Address': '::1'" + failingService);
+    register("'Node': 'm', 'Address': '::1'" + failingService);
+    register("'Node': 'b', 'Address': '::1', 'Check': {'Name': 'ping', 'Status': 'passing'}");
+    register("'Node': 'a', 'Check': {'Name': 'disk'}");
+
+    assertThat(get("/v1/health/state/critical"))
+        .extracting(check -> check.getAsJsonObject().get("Node").getAsString())
+        .containsExactly("a", "m", "Z", "Z");
+    assertThat(get("/v1/health/state/critical"))
+        .isEqualTo(get("/v1/health/state/any?filter=Status==critical"));
+  }
+
+  @Test
   void accepts_a_service_and_its_checks_in_the_form_in_which_they_are_read() {
     register(
         NODE
