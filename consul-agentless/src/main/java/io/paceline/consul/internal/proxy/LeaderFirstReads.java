@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * The catalog and health reads that name no consistency mode (rule A9). As with a Consul agent,
@@ -22,60 +21,40 @@ import java.util.function.Function;
  * <p>This class is confined to the driver thread.
  */
 final class LeaderFirstReads {
-  private static final long TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   /** A request that has reached a hung leader would not notice its successor, so we renew it. */
   private static final long RENEWAL_NANOS = Duration.ofSeconds(3).toNanos();
 
   private final FailoverClient servers;
-  private final Function<ForwardedRequest, DriverFuture<RelayedResponse>> send;
+  private final ConsulProxy proxy;
 
   /** The datacenters whose leader is overdue, each with the latest read that has skipped it. */
   private final Map<String, Optional<ForwardedRequest>> overdue = new HashMap<>();
 
-  LeaderFirstReads(
-      FailoverClient servers, Function<ForwardedRequest, DriverFuture<RelayedResponse>> send) {
+  LeaderFirstReads(FailoverClient servers, ConsulProxy proxy) {
     this.servers = servers;
-    this.send = send;
+    this.proxy = proxy;
   }
 
   DriverFuture<RelayedResponse> read(ForwardedRequest read) {
     String datacenter = read.parameter("dc");
     if (overdue.replace(datacenter, Optional.of(read)) != null) {
-      return send.apply(read.staleByDefault());
+      return proxy.fromServers(read.staleByDefault());
     }
-    return fromLeader(datacenter, read)
-        .then(got -> got.map(DriverFuture::of).orElseGet(() -> send.apply(read.staleByDefault())));
-  }
-
-  /** Returns the leader's response, or empty if it fails or is overdue. */
-  private DriverFuture<Optional<RelayedResponse>> fromLeader(
-      String datacenter, ForwardedRequest read) {
-    DriverFuture<RelayedResponse> request = send.apply(read);
-    DriverFuture<Optional<RelayedResponse>> result = new DriverFuture<>();
-    Runnable giveUp =
+    DriverFuture<RelayedResponse> request = proxy.fromServers(read);
+    return proxy.withFallback(
+        request,
+        TIMEOUT,
         () -> {
           if (overdue.containsKey(datacenter)) {
             request.cancel();
-          } else {
+          } else if (request.isOpen()) {
             servers.monitor().probeSoon();
             awaitLeader(datacenter, request);
           }
-          result.complete(Optional.empty());
-        };
-    Subscription timeout = servers.driver().schedule(TIMEOUT_NANOS, giveUp);
-    result.onCancel(request::cancel);
-    request.onResult(
-        response -> {
-          if (result.isOpen() && !response.isServerFailure()) {
-            result.complete(Optional.of(response));
-          } else {
-            response.discard();
-            result.complete(Optional.empty());
-          }
-        },
-        _ -> result.complete(Optional.empty()));
-    return result.whenEnded(timeout::close);
+          return Optional.of(proxy.fromServers(read.staleByDefault()));
+        });
   }
 
   /** Counts the leader as overdue until the request ends, or until no client reads anymore. */
@@ -84,21 +63,14 @@ final class LeaderFirstReads {
     Runnable renew =
         () -> {
           request.cancel();
-          overdue.remove(datacenter).ifPresent(read -> awaitLeader(datacenter, send.apply(read)));
+          Optional<ForwardedRequest> latest = overdue.remove(datacenter);
+          latest.ifPresent(read -> awaitLeader(datacenter, proxy.fromServers(read)));
         };
     Subscription renewal = servers.driver().schedule(RENEWAL_NANOS, renew);
-    Runnable end =
-        () -> {
-          renewal.close();
-          overdue.remove(datacenter);
-        };
     request
         .fork()
-        .onResult(
-            response -> {
-              response.discard();
-              end.run();
-            },
-            _ -> end.run());
+        .whenEnded(renewal::close)
+        .whenEnded(() -> overdue.remove(datacenter))
+        .onResult(RelayedResponse::discard, _ -> {});
   }
 }

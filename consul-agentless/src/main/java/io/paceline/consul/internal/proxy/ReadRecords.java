@@ -5,33 +5,36 @@ import static java.util.Objects.requireNonNull;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Weigher;
 import io.paceline.consul.internal.client.FailoverClient;
+import io.paceline.consul.internal.message.RelayedResponse;
+import io.paceline.consul.internal.proxy.ReadRecord.Correction;
 import io.paceline.consul.internal.read.ResponseOverlay;
 import java.time.Duration;
-import java.util.function.Consumer;
 
 /**
  * Finds the {@link ReadRecord} of a URL and token, and limits the memory of all records. A record
  * outlives its large parts, so that its index keeps counting. Confined to the driver thread.
  */
 final class ReadRecords {
-  /** The estimated size of a record without its key, its response and its correction. */
-  private static final int RECORD_BYTES = 500;
-
   final FailoverClient servers;
   final ResponseOverlay overlay;
   final Duration maxStale;
 
-  // The sizes of the large parts. Corrections can be recomputed, so they never displace a response.
-  final Cache<ReadRecord, Integer> responseBytes = budget(MAX_BUFFER_BYTES, ReadRecord::forget);
-  final Cache<ReadRecord, Integer> correctionBytes =
-      budget(MAX_BUFFER_BYTES / 4, ReadRecord::forgetCorrection);
+  // The records' large parts. Corrections can be recomputed, so they never displace a response.
+  // The constants estimate the headers and other objects.
+  final Cache<ReadRecord, RelayedResponse> responses =
+      limited(
+              MAX_BUFFER_BYTES,
+              (ReadRecord of, RelayedResponse list) -> 2_500 + of.keyBytes + list.body().size())
+          .build();
+  final Cache<ReadRecord, Correction> corrections =
+      limited(MAX_BUFFER_BYTES / 4, (ReadRecord _, Correction made) -> 200 + made.size()).build();
 
   private final Cache<ForwardedRequest, ReadRecord> records =
-      Caffeine.newBuilder()
-          .executor(Runnable::run)
-          .maximumWeight(Math.max(3 << 20, MAX_BUFFER_BYTES / 4))
-          .weigher((ForwardedRequest _, ReadRecord record) -> RECORD_BYTES + record.keyBytes)
+      limited(
+              Math.max(3 << 20, MAX_BUFFER_BYTES / 4),
+              (ForwardedRequest _, ReadRecord record) -> 500 + record.keyBytes)
           .removalListener((_, evicted, _) -> requireNonNull(evicted).forget())
           .build();
 
@@ -41,31 +44,19 @@ final class ReadRecords {
     this.maxStale = maxStale;
   }
 
-  private static Cache<ReadRecord, Integer> budget(long limit, Consumer<ReadRecord> evict) {
-    return Caffeine.newBuilder()
-        .executor(Runnable::run)
-        .maximumWeight(limit)
-        .weigher((ReadRecord _, Integer bytes) -> bytes)
-        .removalListener(
-            (record, _, cause) -> {
-              if (cause.wasEvicted()) {
-                evict.accept(requireNonNull(record));
-              }
-            })
-        .build();
+  private static <K, V> Caffeine<K, V> limited(long bytes, Weigher<K, V> size) {
+    return Caffeine.newBuilder().executor(Runnable::run).maximumWeight(bytes).weigher(size);
   }
 
-  /** Returns the record of a read that {@linkplain ForwardedRequest#acceptsStale accepts stale}. */
-  ReadRecord open(ForwardedRequest read) {
-    ReadRecord record = records.get(read.withoutTiming(), key -> new ReadRecord(key, this));
-    var _ = responseBytes.getIfPresent(record); // protects a response in use from eviction
-    return record;
+  /** Returns the record with a read's {@linkplain ForwardedRequest#key key}, which may be new. */
+  ReadRecord open(ForwardedRequest key) {
+    return records.get(key, _ -> new ReadRecord(key, this));
   }
 
   /** Drops all responses to a token. */
   void forget(String secret) {
-    records.asMap().entrySet().stream()
-        .filter(entry -> entry.getKey().secret().equals(secret))
-        .forEach(entry -> entry.getValue().forget());
+    records.asMap().values().stream()
+        .filter(record -> record.key.secret().equals(secret))
+        .forEach(ReadRecord::forget);
   }
 }

@@ -13,56 +13,46 @@ final class ReplyStrategy {
 
   // 1. Which list does the client get?
 
-  enum Outcome {
-    LIST,
-    /** A list with a lower index than the stored one. */
-    OLDER_LIST,
-    DENIAL,
-    OTHER_STATUS,
-    /** All servers have failed, or none has responded in time. */
-    FAILURE
-  }
-
   enum Reply {
     RECEIVED_AND_STORED,
-    /** The stored list is dropped, or a revoked token could read it in the next outage. */
-    RECEIVED_AND_FORGOTTEN,
-    /** The response or the failure, as it is. */
     RECEIVED,
     STORED,
-    STORED_AS_STALE,
-    /** A list from the watched copy and gossip, if they know the service. */
-    REBUILT
+    STORED_AS_STALE
   }
 
   /**
-   * What is known about one request.
+   * Decides about a list that a server has sent.
+   *
+   * @param isOlder whether it has a lower index than the stored list
+   * @param mayReplay whether the stored list is young enough for this client
+   * @param wasOvertaken whether the stored list arrived while this request was in flight
+   */
+  static Reply reply(boolean isOlder, boolean isOutage, boolean mayReplay, boolean wasOvertaken) {
+    // A restarted server answers from the past while it replays its log.
+    if (isOlder && isOutage) {
+      return mayReplay ? Reply.STORED_AS_STALE : Reply.RECEIVED;
+    }
+    return isOlder && wasOvertaken ? Reply.STORED : Reply.RECEIVED_AND_STORED;
+  }
+
+  enum Fallback {
+    STORED_AS_STALE,
+    /** A list from the watched copy and gossip, if they know the service. */
+    REBUILT,
+    NONE
+  }
+
+  /**
+   * Decides about a read for which all servers have failed, or none has responded in time.
    *
    * @param mayReplay whether a list is stored, and is young enough for this client
-   * @param wasOvertaken whether the stored list arrived while this request was in flight
    * @param mayRebuild whether no list is stored, and the client accepts one of unknown age
    */
-  record ReadFacts(boolean isOutage, boolean mayReplay, boolean wasOvertaken, boolean mayRebuild) {}
-
-  static Reply reply(Outcome outcome, ReadFacts read) {
-    return switch (outcome) {
-      case LIST -> Reply.RECEIVED_AND_STORED;
-      case OLDER_LIST -> {
-        // A restarted server answers from the past while it replays its log.
-        if (read.isOutage()) {
-          yield read.mayReplay() ? Reply.STORED_AS_STALE : Reply.RECEIVED;
-        }
-        yield read.wasOvertaken() ? Reply.STORED : Reply.RECEIVED_AND_STORED;
-      }
-      case DENIAL -> Reply.RECEIVED_AND_FORGOTTEN;
-      case OTHER_STATUS -> Reply.RECEIVED;
-      case FAILURE -> {
-        if (read.mayReplay()) {
-          yield Reply.STORED_AS_STALE;
-        }
-        yield read.isOutage() && read.mayRebuild() ? Reply.REBUILT : Reply.RECEIVED;
-      }
-    };
+  static Fallback fallback(boolean isOutage, boolean mayReplay, boolean mayRebuild) {
+    if (mayReplay) {
+      return Fallback.STORED_AS_STALE;
+    }
+    return isOutage && mayRebuild ? Fallback.REBUILT : Fallback.NONE;
   }
 
   // 2. Which index does that list have?
