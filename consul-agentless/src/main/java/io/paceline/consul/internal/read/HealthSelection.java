@@ -3,6 +3,7 @@ package io.paceline.consul.internal.read;
 import io.paceline.catalog.HealthStatus;
 import io.paceline.catalog.ServiceEntry;
 import io.paceline.catalog.ServiceFilter;
+import io.paceline.consul.internal.message.PassingParameter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,25 +23,21 @@ public record HealthSelection(
   private static final Set<String> UNDERSTOOD =
       Set.of("passing", "tag", "dc", "ns", "partition", "near", "pretty");
 
-  /** Returns what a URL selects, or empty if it does not list the instances of a service. */
+  /** Returns what a URL selects, or empty if it is no valid read of a service's instances. */
   public static Optional<HealthSelection> of(String path, Map<String, List<String>> query) {
-    boolean passing =
-        query.getOrDefault("passing", List.of()).stream()
-            .limit(1)
-            .anyMatch(value -> !value.matches("(?i)0|f|false"));
     return Stream.of(ListFormat.values())
         .filter(format -> path.startsWith(format.path()))
         .findFirst()
-        .map(
-            format ->
-                new HealthSelection(
-                    format,
-                    path.substring(format.path().length()),
-                    passing && format == ListFormat.HEALTH,
-                    query.getOrDefault("tag", List.of()).stream()
-                        .filter(tag -> !tag.isEmpty())
-                        .toList(),
-                    UNDERSTOOD.containsAll(query.keySet())));
+        .flatMap(format -> of(format, path.substring(format.path().length()), query));
+  }
+
+  private static Optional<HealthSelection> of(
+      ListFormat format, String service, Map<String, List<String>> query) {
+    List<String> tags =
+        query.getOrDefault("tag", List.of()).stream().filter(tag -> !tag.isEmpty()).toList();
+    boolean isComplete = UNDERSTOOD.containsAll(query.keySet());
+    return (format == ListFormat.HEALTH ? PassingParameter.parse(query) : Optional.of(false))
+        .map(passing -> new HealthSelection(format, service, passing, tags, isComplete));
   }
 
   /** Returns whether the servers would list this version of an instance. */

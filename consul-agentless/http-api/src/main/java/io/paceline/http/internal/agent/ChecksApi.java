@@ -9,6 +9,7 @@ import io.paceline.catalog.registry.CheckResult;
 import io.paceline.consul.internal.json.CheckJson;
 import io.paceline.consul.internal.json.CheckTypeJson;
 import io.paceline.consul.internal.json.ConsulJson;
+import io.paceline.consul.internal.json.GoBoolean;
 import io.paceline.consul.internal.message.AclPermission;
 import io.paceline.http.internal.access.AclCheck;
 import io.paceline.http.internal.access.Permission;
@@ -174,6 +175,6 @@ final class ChecksApi {
   static boolean enable(HttpCall call) {
     String text = call.parameter("enable").orElse("");
     String problem = text.isEmpty() ? "Missing value for enable" : "Invalid value for enable";
-    return HttpCall.parseBoolean(text).orElseThrow(() -> new HttpProblem(400, problem));
+    return GoBoolean.parse(text).orElseThrow(() -> new HttpProblem(400, problem));
   }
 }

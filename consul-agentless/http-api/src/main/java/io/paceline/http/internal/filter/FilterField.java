@@ -1,7 +1,7 @@
 package io.paceline.http.internal.filter;
 
 import io.paceline.common.internal.validation.DisplayText;
-import io.paceline.http.internal.routing.HttpCall;
+import io.paceline.consul.internal.json.GoBoolean;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -143,7 +143,7 @@ interface FilterField<T> {
   }
 
   private static boolean flag(Match whole) throws FilterException {
-    return HttpCall.parseBoolean(whole.value()).orElseThrow(() -> coerce(whole, "ParseBool"));
+    return GoBoolean.parse(whole.value()).orElseThrow(() -> coerce(whole, "ParseBool"));
   }
 
   /**

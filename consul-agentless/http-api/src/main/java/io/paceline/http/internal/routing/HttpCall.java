@@ -181,18 +181,6 @@ public abstract class HttpCall {
   }
 
   /**
-   * Parses a value as Go's {@code strconv.ParseBool} does. The result is empty if the text is not a
-   * valid boolean.
-   */
-  public static Optional<Boolean> parseBoolean(String text) {
-    return switch (text) {
-      case "1", "t", "T", "true", "TRUE", "True" -> Optional.of(true);
-      case "0", "f", "F", "false", "FALSE", "False" -> Optional.of(false);
-      default -> Optional.empty();
-    };
-  }
-
-  /**
    * Returns a copy with the query parameter set to the given value, replacing any existing values.
    */
   public HttpCall withParameter(String name, String value) {
