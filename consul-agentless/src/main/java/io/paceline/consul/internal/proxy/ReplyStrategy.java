@@ -70,13 +70,10 @@ final class ReplyStrategy {
       return index > serversIndex;
     }
 
-    /**
-     * Returns the version that continues from an index that we did not hand out. After a restart,
-     * we don't know which indexes the clients have, so the step depends on the list. Two different
-     * lists then rarely get the same index.
-     */
+    /** Returns the same list with an index above a client's. A server may have issued that one. */
     Version above(long unknown) {
-      return new Version(unknown + 1 + checksum % 16, serversIndex, unknown, checksum, isCorrected);
+      return new Version(
+          unknown + 1, serversIndex, unknown > index ? unknown : reached, checksum, isCorrected);
     }
   }
 
@@ -96,22 +93,16 @@ final class ReplyStrategy {
         && !(corrected || before.isCorrected() || list.endsOutage())) {
       return before;
     }
-    CRC32C checksum = new CRC32C();
-    checksum.update(list.body().asByteBuffer());
-    Version plain = new Version(theirs, theirs, theirs, checksum.getValue(), corrected);
-    if (before.equals(Version.NONE)) {
-      return corrected ? plain.above(theirs) : plain;
-    }
+    CRC32C crc = new CRC32C();
+    crc.update(list.body().asByteBuffer());
+    long checksum = crc.getValue();
     boolean hasLostData = list.endsOutage() && theirs < before.reached();
-    boolean isUndisturbed =
-        !(corrected || list.isOutage() || list.endsOutage() || before.isAhead());
-    if (hasLostData || isUndisturbed) {
-      return plain;
+    if (hasLostData || !(corrected || list.isOutage() || list.endsOutage() || before.isAhead())) {
+      return new Version(theirs, theirs, theirs, checksum, corrected);
     }
-    boolean isSame = theirs == before.serversIndex() && plain.checksum() == before.checksum();
+    boolean isSame = theirs == before.serversIndex() && checksum == before.checksum();
     long index = Math.max(before.index() + (isSame ? 0 : 1), theirs + (corrected ? 1 : 0));
-    return new Version(
-        index, theirs, Math.max(before.reached(), theirs), plain.checksum(), corrected);
+    return new Version(index, theirs, Math.max(before.reached(), theirs), checksum, corrected);
   }
 
   // 3. What happens to a blocking query? A server ends it only if its own index rises above the
@@ -129,6 +120,7 @@ final class ReplyStrategy {
    * What is known about a waiting query.
    *
    * @param index the client's index
+   * @param mayPredateRestart whether a client may have that index from a previous process
    * @param predatesRecovery whether that index dates from before the end of an outage
    * @param isCorrecting whether there is an outage, and gossip can correct this list
    * @param isUnverified whether gossip has changed, and no list is stored to apply the change to
@@ -136,6 +128,7 @@ final class ReplyStrategy {
    */
   record QueryFacts(
       long index,
+      boolean mayPredateRestart,
       boolean predatesRecovery,
       boolean isCorrecting,
       boolean isUnverified,
@@ -145,14 +138,15 @@ final class ReplyStrategy {
     if (query.isCorrecting() ? query.isUnverified() : query.isUnconfirmed() || ours.isCorrected()) {
       return Step.REREAD;
     }
-    if (Long.compareUnsigned(query.index(), ours.index()) <= 0) {
-      return query.index() < ours.index() && ours.isAhead() ? Step.REREAD : Step.WAIT;
-    }
+    int order = Long.compareUnsigned(query.index(), ours.index());
+    // Two processes can make up the same index for different lists.
+    boolean isUnknown = order > 0 || (order == 0 && ours.isAhead() && query.mayPredateRestart());
     // No server gets to 2^53, and a JavaScript client could not count on from there.
-    if (query.isCorrecting() && query.index() >>> 53 == 0) {
+    if (isUnknown && query.isCorrecting() && query.index() >>> 53 == 0) {
       return Step.OVERTAKE;
     }
-    return query.predatesRecovery() ? Step.REREAD : Step.WAIT;
+    boolean hasMissedChange = order < 0 ? ours.isAhead() : order > 0 && query.predatesRecovery();
+    return hasMissedChange ? Step.REREAD : Step.WAIT;
   }
 
   /**
