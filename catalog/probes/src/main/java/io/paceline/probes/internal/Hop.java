@@ -37,6 +37,8 @@ record Hop(HttpCheckRequest defined, HttpCheckRequest request, int redirects, bo
   private static final Pattern REFERENCE =
       Pattern.compile("(?s)([a-zA-Z][a-zA-Z0-9+.-]*:)?(//[^/?#]*)?([^?#]*)(\\?[^#]*)?(?:#.*)?");
 
+  private static final Pattern NOT_ASCII = Pattern.compile("[\\x80-\\xFF]");
+
   static Hop first(HttpCheckRequest defined) {
     return new Hop(defined, defined, 0, false);
   }
@@ -44,10 +46,14 @@ record Hop(HttpCheckRequest defined, HttpCheckRequest request, int redirects, bo
   /**
    * Returns the hop that a redirect leads to.
    *
+   * @param location the header's value, with one character for each byte
    * @throws IllegalArgumentException if the location is not an HTTP or HTTPS URL
    */
   Hop next(int status, String location) {
-    Matcher reference = REFERENCE.matcher(location);
+    // A header has no charset, so the server gets back the bytes that it sent.
+    String ascii =
+        NOT_ASCII.matcher(location).replaceAll(b -> "%%%02X".formatted((int) b.group().charAt(0)));
+    Matcher reference = REFERENCE.matcher(ascii);
     var _ = reference.matches(); // every text does
     boolean sameMethod = status >= 307 || request.method().equals("HEAD");
     HttpCheckRequest bare =

@@ -41,7 +41,8 @@ class HopTest {
           g?y/../x      | http://a/b/c/g?y/../x
           g//h          | http://a/b/c/g//h
           g[1]          | http://a/b/c/g%5B1%5D
-          /ä b          | http://a/%C3%A4%20b
+          /ä b          | http://a/%E4%20b
+          /Ã¤?Ã¤        | http://a/%C3%A4?%C3%A4
           HTTPS://g/../h | HTTPS://g/h
           """)
   void a_location_is_resolved_as_in_rfc_3986(String location, String url) {
