@@ -6,11 +6,12 @@ import static java.util.Objects.requireNonNull;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Weigher;
+import io.paceline.catalog.Bytes;
 import io.paceline.consul.internal.client.FailoverClient;
 import io.paceline.consul.internal.message.RelayedResponse;
-import io.paceline.consul.internal.proxy.ReadRecord.Correction;
 import io.paceline.consul.internal.read.ResponseOverlay;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Finds the {@link ReadRecord} of a URL and token, and limits the memory of all records. A record
@@ -21,15 +22,18 @@ final class ReadRecords {
   final ResponseOverlay overlay;
   final Duration maxStale;
 
-  // The records' large parts. Corrections can be recomputed, so they never displace a response.
-  // The constants estimate the headers and other objects.
+  // The records' large parts. A correction is kept because it parses the whole list, but it never
+  // displaces a response. The constants estimate the headers and other objects.
   final Cache<ReadRecord, RelayedResponse> responses =
       limited(
               MAX_BUFFER_BYTES,
               (ReadRecord of, RelayedResponse list) -> 2_500 + of.keyBytes + list.body().size())
           .build();
-  final Cache<ReadRecord, Correction> corrections =
-      limited(MAX_BUFFER_BYTES / 4, (ReadRecord _, Correction made) -> 200 + made.size()).build();
+  final Cache<ReadRecord, Optional<Bytes>> corrections =
+      limited(
+              MAX_BUFFER_BYTES / 4,
+              (ReadRecord _, Optional<Bytes> body) -> 200 + body.map(Bytes::size).orElse(0))
+          .build();
 
   private final Cache<ForwardedRequest, ReadRecord> records =
       limited(
