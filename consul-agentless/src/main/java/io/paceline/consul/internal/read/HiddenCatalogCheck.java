@@ -90,8 +90,8 @@ final class HiddenCatalogCheck {
 
   private static boolean isEmpty(ConsulResponse response) throws ConsulException {
     return switch (response.json()) {
-      case JsonObject services -> services.entrySet().isEmpty();
-      case JsonArray nodes -> !nodes.iterator().hasNext();
+      case JsonObject services -> services.isEmpty();
+      case JsonArray nodes -> nodes.isEmpty();
       default -> false;
     };
   }

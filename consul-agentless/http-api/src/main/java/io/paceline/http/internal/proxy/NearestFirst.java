@@ -70,7 +70,7 @@ record NearestFirst(HttpCall call, RoundTrips roundTrips) {
 
   private JsonArray sorted(JsonArray entries) {
     JsonArray sorted = new JsonArray();
-    JsonText.elements(entries)
+    entries.asList().stream()
         .sorted(roundTrips.nearestFirst(NearestFirst::nodeName))
         .limit(limit().orElse(entries.size()))
         .forEach(sorted::add);
