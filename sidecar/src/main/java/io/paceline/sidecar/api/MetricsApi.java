@@ -57,10 +57,15 @@ public final class MetricsApi {
         .get("/readyz", Permission.NONE, _ -> done(readiness()));
   }
 
-  /** Adds the endpoints for the {@code --metrics} listener, which requires no token. */
-  public void addWithoutTokenTo(Router.Builder routes) {
+  /**
+   * Adds the endpoints for the {@code --metrics} listener, which requires no token.
+   *
+   * @param visible supplies the metrics that a client without a token may see
+   */
+  public void addWithoutTokenTo(
+      Router.Builder routes, Supplier<CompletableFuture<List<Metric>>> visible) {
     routes
-        .get("/metrics", Permission.NONE, _ -> metrics.get().thenApply(this::text))
+        .get("/metrics", Permission.NONE, _ -> visible.get().thenApply(this::text))
         .get("/readyz", Permission.NONE, _ -> done(readiness()));
   }
 

@@ -16,12 +16,17 @@ import io.paceline.gossip.internal.metrics.MetricFamily;
 import io.paceline.gossip.internal.node.DefaultGossipNode;
 import io.paceline.gossip.internal.replication.CatalogTags;
 import io.paceline.http.internal.catalog.InstanceState;
+import io.paceline.http.internal.proxy.ConsulAcls;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
@@ -99,6 +104,41 @@ public final class ServiceMetrics {
       }
     }
     return metrics;
+  }
+
+  /** Omits the metrics of the services that Consul's ACLs hide from a client without a token. */
+  public static CompletableFuture<List<Metric>> readable(
+      List<Metric> all, ServiceHistory history, ConsulAcls acls) {
+    // A label is in lowercase, but an ACL rule matches the name as it was registered.
+    CatalogSnapshot gossip = history.snapshot();
+    Map<String, Set<String>> spellings = new HashMap<>();
+    for (Metric metric : all) {
+      String label = metric.tags().get("service");
+      if (label != null) {
+        spellings.computeIfAbsent(
+            label,
+            _ ->
+                gossip.service(label).entries().stream()
+                    .map(entry -> entry.instance().service())
+                    .collect(Collectors.toCollection(HashSet::new)));
+      }
+    }
+    for (ServiceHistory.Change loss : history.lost()) {
+      Optional.ofNullable(spellings.get(Names.lowerCase(loss.service())))
+          .ifPresent(names -> names.add(loss.service()));
+    }
+    return acls.readableServices(
+            spellings.values().stream().flatMap(Set::stream).collect(Collectors.toSet()))
+        .thenApply(
+            readable -> {
+              spellings.values().removeIf(names -> names.isEmpty() || !readable.containsAll(names));
+              return all.stream()
+                  .filter(
+                      metric ->
+                          !metric.tags().containsKey("service")
+                              || spellings.containsKey(metric.tags().get("service")))
+                  .toList();
+            });
   }
 
   /**
