@@ -879,7 +879,7 @@ components:
           description: Present if the agent uses Consul.
           required: [State, Servers, Registered]
           properties:
-            State: {type: string, enum: [unknown, up, down, denied], description: "What the last probes found. Consul is `down` if no server responds or has a leader."}
+            State: {type: string, enum: [unknown, up, unresponsive, down, denied], description: "What the last probes found. Consul is `down` if no server responds or has a leader. It is `unresponsive` if it was up, but the current probe has been waiting for 2 s."}
             Servers: {type: array, items: {type: string}, description: The URLs of the servers.}
             Leader: {type: string, description: "The leader's Raft address, if a server has named it."}
             LastContact: {type: string, format: date-time, description: When a server last answered a probe.}

@@ -39,7 +39,7 @@ final class ConsulWatch {
   /**
    * The outcome of the latest round of probes.
    *
-   * @param since when the state began, or null before the first round
+   * @param since when the first round that found the state started, or null before the first round
    */
   private record Round(
       State state,
@@ -77,13 +77,24 @@ final class ConsulWatch {
             monitor.state(),
             monitor.state() == last.state()
                 ? last.since()
-                : new Onset(now, /* isFirstSight= */ last.state() == State.UNKNOWN),
+                : new Onset(roundStart(), /* isFirstSight= */ last.state() == State.UNKNOWN),
             monitor.detailedFailureReason(),
             servers(),
             contact == null ? null : now.minusNanos(client.nanoTime() - contact.atNanos()));
     CompletableFuture<Void> ended = nextRound;
     nextRound = new CompletableFuture<>();
     ended.complete(null);
+  }
+
+  private Instant roundStart() {
+    return Instant.now().minus(client.monitor().roundAge());
+  }
+
+  /**
+   * Probes of hung servers take up to 20 s to fail, and Consul must not look healthy until then.
+   */
+  private boolean isUnresponsive(Round last) {
+    return last.state() == State.UP && client.monitor().isRoundOverdue();
   }
 
   /**
@@ -94,10 +105,12 @@ final class ConsulWatch {
    * @return the address, or an empty string
    */
   CompletableFuture<String> askForLeader() {
-    if (round.state().isDownOrDenied()) {
+    if (round.state().isDownOrDenied() || isUnresponsive(round)) {
       return CompletableFuture.completedFuture("");
     }
     CompletableFuture<Void> probed = nextRound;
+    // If the server hangs, this probe is overdue by the time that both waits below have ended.
+    client.driver().execute(client.monitor()::probeSoon);
     CompletableFuture<String> leader =
         client
             .submit(
@@ -114,18 +127,20 @@ final class ConsulWatch {
         .thenCompose(
             address -> {
               boolean agrees = !address.isEmpty() && round.state() == State.UP;
-              return (agrees ? Futures.DONE : probeSoon(probed)).thenApply(_ -> address);
+              CompletableFuture<Void> settled =
+                  agrees ? Futures.DONE : SharedThreads.completeAfter(TIMEOUT, probed.copy(), null);
+              return settled.thenApply(_ -> address);
             });
-  }
-
-  private CompletableFuture<Void> probeSoon(CompletableFuture<Void> probed) {
-    client.driver().execute(client.monitor()::probeSoon);
-    return SharedThreads.completeAfter(TIMEOUT, probed.copy(), null);
   }
 
   /** Describes an outage. A token that the servers don't know has a message of its own. */
   Optional<String> problem() {
     Round last = round;
+    if (isUnresponsive(last)) {
+      return Optional.of(
+          "a Consul server has not responded since %s; it is hung, overloaded or unreachable"
+              .formatted(roundStart().truncatedTo(ChronoUnit.SECONDS)));
+    }
     Onset since = last.since();
     if (since == null || !last.state().isDownOrDenied() || client.isTokenRejected()) {
       return Optional.empty();
@@ -142,7 +157,7 @@ final class ConsulWatch {
     Round last = round;
     Instant contact = last.lastContact();
     return new ConsulJson(
-        MetricFamily.word(last.state()),
+        isUnresponsive(last) ? "unresponsive" : MetricFamily.word(last.state()),
         last.servers(),
         leader.isEmpty() || last.state().isDownOrDenied() ? null : leader,
         contact == null ? null : contact.truncatedTo(ChronoUnit.SECONDS).toString(),
