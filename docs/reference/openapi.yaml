@@ -714,7 +714,7 @@ components:
       description: The datacenter is unknown, or the catalog is too stale for this read.
       headers:
         X-Paceline-Reason:
-          description: Why the catalog is not current.
+          description: Why the catalog is not current. If it is "Consul's ACLs deny the read", the client should discard its last result.
           schema: {type: string}
       content: {text/plain: {schema: {type: string}}}
     Error:
