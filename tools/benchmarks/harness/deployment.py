@@ -96,19 +96,25 @@ class Deployment:
         (self._files / 'services.json').write_text(json.dumps({'services': self._own}))
 
     def fill_catalog(self) -> None:
-        """Registers the other nodes: with Consul's server, or with Paceline agents that then join. Those are not measured."""
+        """Registers the other nodes: with Consul's server, or with Paceline agents that then join.
+
+        Consul gets as many client agents, so that both products have peers to gossip with. The peers are not measured.
+        """
         placement = self.services * INSTANCES_PER_SERVICE
         self.random.shuffle(placement)
         bodies = [self._registration(index, name) for index, name in enumerate(placement)]
         per_owner = NODES_PER_OWNER * INSTANCES_PER_NODE
         for number, first in enumerate(range(0, len(bodies), per_owner)):
-            owner = f'{self._subnet}.{10 + number}' if self.is_paceline else self.ip
+            peer = f'{self._subnet}.{10 + number}'
             if self.is_paceline:
-                self._trial.start(owner, paceline_agent(owner, '--log-level=warn', program=(*JAVA, '-Xmx1g', '-jar', JAR)))
-                agents.await_catalog(owner)
-            register_all(owner, bodies[first:first + per_owner])
-            if self.is_paceline:
-                Client(owner).put(f'/v1/agent/join/{self.ip}:7946')
+                self._trial.start(peer, paceline_agent(peer, '--log-level=warn', program=(*JAVA, '-Xmx1g', '-jar', JAR)))
+                agents.await_catalog(peer)
+                register_all(peer, bodies[first:first + per_owner])
+                Client(peer).put(f'/v1/agent/join/{self.ip}:7946')
+            else:
+                self._trial.start(peer, consul_agent(peer, f'-data-dir={self._trial.scratch / peer}', f'-retry-join={self.ip}'))
+                register_all(self.ip, bodies[first:first + per_owner])
+            self._await_count('/v1/agent/members', number + 2)
         # Each product also lists the `consul` service.
         self._await_count('/v1/catalog/services', len(self.services) + 2)
         self._await_count('/v1/health/state/passing?filter=ServiceID!=%22%22', len(placement) + self.size)

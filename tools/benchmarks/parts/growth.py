@@ -1,9 +1,9 @@
 """CPU time of each operation at a usual size and at ten times that.
 
-Four deployments run side by side: each product at each size. Consul is one process, which is both agent and server. A sample lasts until
-the processes are idle again, so it includes the work that they do after responding. A paced operation runs twenty times a second, because
-both products would merge faster changes. Only the agent's start and the commands include JIT compilation, which would otherwise outweigh
-the operations in a run this short.
+Four deployments run side by side: each product at each size. Consul is one process, which is both agent and server. Both have the same
+number of gossip peers. A sample lasts until the processes are idle again, so it includes the work that they do after responding. A paced
+operation runs twenty times a second, because both products would merge faster changes. Only the agent's start and the commands include JIT
+compilation, which would otherwise outweigh the operations in a run this short.
 """
 import statistics
 import time
