@@ -248,24 +248,6 @@ class DiagnosisCommandsTest {
   }
 
   @Test
-  @Interop
-  void status_describes_consul_and_fails_as_soon_as_its_last_server_has_died() throws Exception {
-    try (ConsulProcess consul = ConsulProcess.startDev();
-        Agent a = Agents.start("a", "--consul " + consul.http() + " --consul-max-stale 1h")) {
-      await().until(() -> run(a, "status").exitCode() == 0);
-      assertThat(run(a, "status").out())
-          .containsPattern(
-              "Consul: +up at http://\\S+; leader 127\\S+; last contact 20\\S+Z; registered as ");
-
-      consul.kill();
-      await().until(() -> run(a, "status").exitCode() == 11);
-      assertThat(run(a, "status").out())
-          .containsPattern("Consul: +down at http://\\S+; no leader known; last contact 20")
-          .containsPattern("- Consul has been unavailable since 20\\S+Z: no response from Consul");
-    }
-  }
-
-  @Test
   void a_mistyped_join_leaves_no_warning() throws Exception {
     try (Agent agent = Agents.start("a", "")) {
       assertThat(run(agent, "join 127.0.0.1:1").exitCode()).isNotZero();

@@ -3,63 +3,31 @@ package io.paceline.sidecar.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.paceline.http.internal.access.Permissions;
-import io.paceline.sidecar.http.HttpTokens;
 import io.paceline.testing.ConsulProcess;
 import io.paceline.testing.Interop;
 import io.paceline.testing.Ports;
-import io.paceline.testing.Promise;
-import io.paceline.testing.Secrets;
+import io.paceline.testing.WallClock;
+import io.paceline.testing.agent.PacelineJar;
+import io.paceline.testing.agent.PacelineJar.Result;
 import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.openqa.selenium.Keys;
 import org.xbill.DNS.Type;
 
-/** Tests the packaged agent's web UI at {@code /ui/} in a real browser. */
+/** Tests what the status page and the commands tell an operator during an incident. */
 @Tag("stable-network")
 @Interop
-class PageIT {
-  private static final String TOKEN = HttpTokens.newSecret();
-
-  @TempDir static Path directory;
-
-  private static HeadlessBrowser browser;
-  private static RunningAgent agent;
-
-  @BeforeAll
-  static void start() {
-    browser = new HeadlessBrowser(directory);
-    agent = RunningAgent.start(directory, "a", "--dns-domain", "lab");
-    agent.cli("register", "--name", "web", "--id", "web-1", "--port", "8080");
-  }
-
-  @AfterAll
-  static void stop() {
-    if (browser != null) {
-      browser.close();
-    }
-    if (agent != null) {
-      agent.close();
-    }
-  }
-
-  /** Catches security policy violations, failed requests and script errors. */
-  @AfterEach
-  void the_browser_console_has_no_errors() {
-    assertThat(browser.consoleErrors()).isEmpty();
-  }
+class PageIT extends PageFixture {
+  private static final int HEALTHY = 0;
+  private static final int UNHEALTHY = 11;
 
   @Test
   void shows_instances_and_failed_members_live() {
@@ -103,21 +71,6 @@ class PageIT {
   }
 
   @Test
-  void the_map_labels_members_that_are_close_together() {
-    open("#/");
-    Object labels =
-        browser.run(
-            """
-            const at = (x) => ({ Vec: [x, 0], Height: 0, Adjustment: 0 });
-            const places = new Map([['a', at(0)], ['b', at(0.001)], ['c', at(0.0012)]]);
-            const members = [...places.keys()].map((name) => ({ name, status: 'alive' }));
-            return import('/ui/map.js').then(({ roundTripMap }) =>
-                roundTripMap(members, places, 'a').querySelectorAll('.name').length);
-            """);
-    assertThat(labels).isEqualTo(3L);
-  }
-
-  @Test
   void draining_instance_is_marked_and_not_counted() {
     CatalogCalls api = new CatalogCalls();
     api.register(agent, "{\"Name\": \"pay\", \"ID\": \"pay-1\", \"Drain\": \"10m\"}");
@@ -129,6 +82,8 @@ class PageIT {
         "{\"Name\": \"pay\", \"ID\": \"pay-1\", \"Drain\": \"10m\", \"Check\": {\"TTL\": \"1h\"}}");
     browser.awaitText(
         "tbody", text -> text.contains("critical") && text.contains("it is draining"));
+    assertThat(agent.cli("services", "pay").out())
+        .containsPattern("pay-1 .* critical \\(draining\\)");
     api.deregister(agent, "pay-1");
     api.deregister(agent, "pay-2");
   }
@@ -169,8 +124,12 @@ class PageIT {
     browser.go("#/services/mail");
     browser.awaitText(".names", text -> text.contains("SERVFAIL"));
 
+    assertThat(status(agent, HEALTHY)).contains("1 failed (c)", "1 service down (mail)");
+
     assertThat(agent.cli("force-leave", "c").exitCode()).isZero();
     browser.awaitText("main", text -> text.contains("that member has since been removed"));
+    assertThat(why(agent, "mail")).contains("that member has since been removed");
+    assertThat(status(agent, HEALTHY)).doesNotContain("down");
     browser.go("#/");
     browser.awaitText("h1", "No problems"::equals);
     assertThat(agent.cli("force-leave", "--prune", "c").exitCode()).isZero();
@@ -191,6 +150,7 @@ class PageIT {
     agent.cli("deregister", "web-1");
     browser.awaitText(".troubles", text -> text.startsWith("a: node check disk is critical ·"));
     assertThat(browser.text("nav a[href='#/members']")).matches("(?s)Members\\s*1.*");
+    assertThat(status(agent, UNHEALTHY)).contains("- the node check \"disk\" on a is critical");
     HttpExchange.ask(agent.http(), "PUT /v1/agent/check/deregister/disk", "");
     agent.cli("register", "--name", "web", "--id", "web-1", "--port", "8080");
     browser.awaitText("h1", "No problems"::equals);
@@ -200,17 +160,25 @@ class PageIT {
   void says_why_programs_cannot_look_up_a_name_or_a_tag() {
     CatalogCalls api = new CatalogCalls();
     api.register(agent, "{\"Name\": \"com.example.Orders\"}");
+    api.register(agent, "{\"Name\": \"caf\\u00e9\", \"ID\": \"cafe\"}");
     api.register(agent, "{\"Name\": \"cart\", \"Tags\": [\"\\u7070\\u5ea6\"]}");
     open("#/");
     browser.awaitText(".grid", text -> text.matches("(?s).*Orders\\s+not in DNS.*"));
     browser.go("#/services/com.example.Orders");
     browser.awaitText("main", text -> text.contains("in DNS, because its name has a dot"));
     assertThat(browser.count(".names")).isZero();
+    assertThat(why(agent, "com.example.Orders"))
+        .contains("because its name has a dot")
+        .doesNotContain(" yes ", "are available");
+    assertThat(agent.cli("services").out()).containsPattern("Orders .* passing +no");
+    browser.go("#/services/caf%C3%A9");
+    browser.awaitText("main", text -> text.contains("in DNS, because its name is not ASCII"));
     browser.go("#/services/cart");
     browser.awaitText(
         "main", text -> text.contains("\u7070\u5ea6\" in DNS, because it is not ASCII"));
     assertThat(browser.text(".names")).contains("cart.service.lab").doesNotContain("\\");
     api.deregister(agent, "com.example.Orders");
+    api.deregister(agent, "cafe");
     api.deregister(agent, "cart");
   }
 
@@ -254,6 +222,8 @@ class PageIT {
       browser.go("#/");
       browser.awaitText(".troubles", text -> text.matches("bill has .*1 critical, 1 warning.*"));
       assertThat(problemTime()).isEqualTo(criticalSince);
+      assertThat(why(agent, "bill"))
+          .containsPattern("bill-1 .* critical +" + inSeconds(criticalSince));
       browser.go("#/history");
       browser.awaitText("h1", "History"::equals);
       assertThat(browser.text(".timeline").split("p failed", 2)[0]).doesNotContain("bill");
@@ -263,8 +233,13 @@ class PageIT {
     browser.awaitText("h1", "No problems"::equals);
   }
 
-  private static @Nullable Object problemTime() {
+  private @Nullable Object problemTime() {
     return browser.run("return document.querySelector('.troubles time').dateTime");
+  }
+
+  /** Formats a time of the page as the commands print it. */
+  private static String inSeconds(@Nullable Object time) {
+    return Instant.parse(String.valueOf(time)).truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
   @Test
@@ -277,8 +252,10 @@ class PageIT {
       try (RunningAgent x = RunningAgent.start(directory, "x", options);
           RunningAgent y = RunningAgent.start(directory, "y", joining(observer, fast))) {
         x.cli("register", "--name", "batch", "--port", "1");
+        y.cli("register", "--name", "report", "--port", "1");
         open(observer, "#/");
-        browser.awaitText(".verdict .sums", text -> text.startsWith("3 members alive · 1 service"));
+        browser.awaitText(
+            ".verdict .sums", text -> text.startsWith("3 members alive · 2 services"));
         signal("-STOP", x, y); // at once, so that neither can confirm the failure of the other
         x.kill();
         y.kill();
@@ -294,11 +271,18 @@ class PageIT {
       assertThat(causes)
           .contains("either they have all stopped, or the network of observer is down")
           .doesNotContain("this member");
+      assertThat(why(observer, "batch") + why(observer, "report"))
+          .contains("either they have all stopped, or the network of observer is down");
+      assertThat(observer.cli("status").out()).contains("2 services down (batch, report)");
 
       observer.cli("force-leave", "--prune", "y");
+      await()
+          .untilAsserted(
+              () -> assertThat(observer.cli("status").out()).contains("1 service down (batch)"));
       try (RunningAgent _ = RunningAgent.start(directory, "x", options)) {
         browser.go("#/");
         browser.awaitText("h1", "No problems"::equals);
+        assertThat(status(observer, HEALTHY)).doesNotContain("down");
         browser.open("about:blank");
       }
     }
@@ -328,21 +312,35 @@ class PageIT {
     }
     await().until(() -> agent.cli("members", "--status", "failed").out().contains("gone"));
 
-    try (RunningAgent after = RunningAgent.start(directory, "r", options)) {
+    WallClock clock = new WallClock(directory.resolve("clock"));
+    List<String> program =
+        Stream.of(List.of("env"), clock.environment(), PacelineJar.program())
+            .flatMap(List::stream)
+            .toList();
+    try (RunningAgent after = RunningAgent.start(program, directory, "r", options)) {
       open(after, "#/");
       browser.awaitText(".troubles", text -> text.matches("sick has .* first seen at .*"));
       assertThat(browser.text(".verdict"))
           .containsPattern("r has been watching since .*\\d\\d:\\d\\d:\\d\\d")
           .contains("1 problem", "has not found gone again");
-      assertThat(after.cli("status").exitCode()).isZero();
-      assertThat(after.cli("status").out()).contains("has not found gone again");
+      assertThat(status(after, HEALTHY))
+          .containsPattern("Watching: +since 20")
+          .containsPattern("Note: .* has not found gone again");
+      assertThat(why(after, "sick")).contains("first seen");
+
+      clock.setOffset(600);
+      browser.awaitText(".verdict", text -> !text.contains("has not found"));
+      assertThat(status(after, HEALTHY)).doesNotContain("Note:");
 
       Files.writeString(services.resolve("pay.yaml"), "service: {name: pay, prot: 80}");
       browser.go("#/services/pay");
       browser.awaitText(
           "main", text -> text.contains("not registered") && text.contains("pay.yaml"));
+      assertThat(why(after, "pay")).contains("pay.yaml:1:");
+      assertThat(status(after, UNHEALTHY)).contains("pay.yaml:1:");
       browser.open("about:blank");
       after.cli("leave");
+      after.awaitEnd(); // if killed, libfaketime leaves files in /dev/shm
     }
     agent.cli("force-leave", "--prune", "gone");
     api.deregister(agent, "sick");
@@ -358,214 +356,6 @@ class PageIT {
     browser.awaitText(".timeline", text -> text.startsWith("ill was registered"));
     assertThat(browser.count(".timeline li:first-child .passing")).isZero();
     api.deregister(agent, "ill");
-  }
-
-  @Test
-  void history_sorts_member_events_and_user_events_together() {
-    open("#/history");
-    agent.cli("event", "deploy");
-    browser.awaitText(".timeline", text -> text.startsWith("event deploy"));
-    agent.cli("tags", "--set", "build=2");
-    browser.awaitText(".timeline", text -> text.startsWith("a changed its tags"));
-    open("#/history");
-    browser.awaitText(".timeline", text -> text.contains("a joined"));
-    assertThat(browser.text(".timeline"))
-        .containsSubsequence("a changed its tags", "event deploy", "a joined");
-  }
-
-  @Test
-  void service_shows_check_output_and_dns_names_to_copy_at_every_width() throws IOException {
-    CatalogCalls api = new CatalogCalls();
-    api.register(
-        agent,
-        "{\"Name\": \"db\", \"Zone\": \"z1\", \"Tags\": [\"v2\"], \"Meta\": {\"build\": \"7\"}, \"Check\": {\"TTL\":"
-            + " \"1h\"}}");
-    open("#/services/db");
-    HttpExchange.ask(agent.http(), "PUT /v1/agent/check/warn/service:db?note=replicating", "");
-    browser.awaitText("td.checks", text -> text.contains("replicating"));
-    assertThat(browser.text("main table")).contains("build=7", "zone z1");
-    String wide = "x".repeat(300);
-    HttpExchange.ask(agent.http(), "PUT /v1/agent/check/pass/service:db?note=" + wide, "");
-    browser.awaitText("td.checks", text -> text.contains(wide));
-    String clipped =
-        "return [...document.querySelectorAll('html, .table')].some(e => e.scrollWidth >"
-            + " e.clientWidth)";
-    for (int width : List.of(375, 768, 1280)) {
-      browser.resize(width);
-      assertThat(browser.run(clipped)).as("clipped at %d px", width).isEqualTo(false);
-    }
-    assertThat(browser.text(".names")).contains("_db._tcp.service.lab", "v2.db.service.lab");
-    browser.click(".copy");
-    browser.type("/");
-    browser.press(Keys.SHIFT, Keys.INSERT); // paste
-    assertThat(browser.run("return document.activeElement.value")).isEqualTo("db.service.lab");
-    api.deregister(agent, "db");
-  }
-
-  @Test
-  @Promise("T9")
-  void text_from_peers_is_never_markup() {
-    String markup = "<img src=x onerror=alert(1)>";
-    String persian = "\u0645\u06cc\u200c\u062e"; // with a joiner, which is part of the spelling
-    agent.cli(
-        "register",
-        "--name",
-        "evil",
-        "--port",
-        "1",
-        "--tag",
-        markup,
-        "--tag",
-        "a\u202eb",
-        "--tag",
-        persian);
-    open("#/services/evil");
-    browser.awaitText("main", text -> text.contains(markup) && text.contains("a?b"));
-    assertThat(browser.text("tbody")).contains(persian);
-    assertThat(browser.count("main img")).isZero();
-    agent.cli("deregister", "evil");
-  }
-
-  @Test
-  void can_be_navigated_with_the_keyboard() {
-    open("#/");
-    browser.awaitText("h1", "No problems"::equals);
-    browser.type("/");
-    browser.type("web 8080");
-    browser.awaitText("h1", "1 match"::equals);
-    assertThat(browser.run("return location.hash")).isEqualTo("#/search?q=web+8080");
-    browser.press(Keys.TAB); // focus the first search result
-    browser.press(Keys.ENTER);
-    browser.awaitText("h1", text -> text.startsWith("web"));
-    browser.run("history.back()");
-    browser.awaitText("h1", "1 match"::equals);
-
-    open("#/");
-    browser.awaitText("h1", "No problems"::equals);
-    browser.type("/");
-    browser.type("we", Keys.ENTER);
-    browser.awaitText("main", text -> text.contains("web is healthy"));
-    browser.go("#/search?q=" + "w+".repeat(17));
-    browser.awaitText("h1", "Too many words"::equals);
-  }
-
-  @Test
-  void has_no_accessibility_violations() {
-    open("#/");
-    for (String colours : List.of("light", "dark")) {
-      browser.prefer(colours);
-      for (String view : List.of("#/", "#/services", "#/services/web", "#/members/a")) {
-        browser.go(view);
-        browser.awaitText("main", text -> text.contains("web"));
-        assertThat(browser.barriers()).as(view + " " + colours).isEqualTo(List.of());
-      }
-    }
-  }
-
-  @Test
-  @Promise("T9")
-  void asks_for_the_token_of_an_agent_that_has_one() throws IOException {
-    Path file =
-        Secrets.write(
-            directory.resolve("tokens"), HttpTokens.line("page", TOKEN, Permissions.parse("read")));
-    try (RunningAgent guarded =
-        RunningAgent.start(
-            directory, "guarded", "--allow-unencrypted", "--http-tokens", file.toString())) {
-      browser.open("http://" + guarded.http());
-      browser.awaitText("dialog[open]", text -> text.contains("requires a token"));
-      browser.type("\u0442\u043e\u043a\u0435\u043d in another script", Keys.ENTER);
-      browser.awaitText("dialog[open]", text -> text.contains("characters that no token has"));
-      browser.type("a wrong but long token", Keys.ENTER);
-      browser.awaitText(
-          "dialog[open]",
-          text -> text.matches("(?s).*rejected this token.*lacks the read permission.*"));
-      browser.type("\u201c" + TOKEN + "\u200b\u201d", Keys.ENTER);
-      browser.awaitText("h1", "No problems"::equals);
-      assertThat(String.valueOf(browser.run("return location.href"))).doesNotContain(TOKEN);
-      assertThat(browser.consoleErrors()).allMatch(refused -> refused.contains("403"));
-      // Leave the page before its agent stops.
-      browser.open("about:blank");
-    }
-  }
-
-  @Test
-  void search_puts_the_exact_name_first_and_says_that_a_list_is_cut() {
-    try (RunningAgent busy = RunningAgent.start(directory, "busy")) {
-      CatalogCalls api = new CatalogCalls();
-      for (int i = 0; i < 101; i++) {
-        api.register(busy, "{\"Name\": \"a-worker\", \"ID\": \"w" + i + "\"}");
-      }
-      api.register(busy, "{\"Name\": \"Worker\"}");
-      open(busy, "#/search?q=worker.service.consul");
-      // The services and the instances arrive separately: 2 and 102.
-      browser.awaitText("h1", "104 matches"::equals);
-      assertThat(browser.text("main")).contains("Showing the first 100 of 102.");
-      assertThat(browser.text("tbody th")).isEqualTo("Worker");
-      assertThat(browser.text("tbody th.id")).isEqualTo("Worker");
-
-      api.register(busy, "{\"Name\": \"worker a\"}");
-      browser.go("#/search?q=worker+a");
-      browser.awaitText("tbody th", "worker a"::equals);
-      browser.awaitText("tbody th.id", "worker a"::equals);
-      browser.go("#/services/a-worker");
-      browser.awaitText(".names", text -> text.contains("at most 100 of 101 instances"));
-      Object scrolled =
-          browser.run(
-              """
-              scrollTo(0, 500);
-              location.hash += '?all';
-              return new Promise((done) => addEventListener('hashchange', () => done(scrollY)));
-              """);
-      assertThat(scrolled).isEqualTo(500L);
-      browser.open("about:blank");
-    }
-  }
-
-  @Test
-  void says_that_its_agent_hangs_or_has_died_and_follows_the_next_one() throws Exception {
-    String[] http = {"--http", "127.0.0.1:" + Ports.free()};
-    try (RunningAgent first = RunningAgent.start(directory, "first", http)) {
-      first.cli("register", "--name", "old", "--port", "1");
-      open(first, "#/");
-      browser.awaitText(".grid", text -> text.contains("old"));
-      signal("-STOP", first);
-      browser.awaitText("h1", "The agent does not respond"::equals);
-      signal("-CONT", first);
-      browser.awaitText("h1", "No problems"::equals);
-      first.kill();
-    }
-    browser.awaitText("h1", "The agent is unreachable"::equals);
-    assertThat(browser.text("title")).matches("Not live since [\\d:]+: the agent is unreachable.*");
-    assertThat(browser.text(".old")).contains("At the last contact: no problems");
-
-    try (RunningAgent second = RunningAgent.start(directory, "second", http)) {
-      browser.awaitText("#connection", ("Live · " + second.name() + " in dc1")::equals);
-      assertThat(browser.text("main")).contains("Nothing is registered").doesNotContain("first");
-      browser.open("about:blank");
-    }
-    assertThat(browser.consoleErrors()).allMatch(error -> error.contains("net::ERR_"));
-  }
-
-  private static void signal(String signal, RunningAgent... to) throws Exception {
-    String pids = Stream.of(to).map(one -> " " + one.pid()).collect(Collectors.joining());
-    assertThat(new ProcessBuilder("sh", "-c", "kill " + signal + pids).start().waitFor()).isZero();
-  }
-
-  @Test
-  void more_windows_than_the_browser_has_connections_are_all_live() {
-    CatalogCalls api = new CatalogCalls();
-    open("#/");
-    try {
-      for (int i = 0; i < 6; i++) {
-        browser.openWindow(agent.url("/ui/"));
-      }
-      api.register(agent, "{\"Name\": \"queue\", \"Check\": {\"TTL\": \"1h\"}}");
-      browser.inEachWindow(
-          () -> browser.awaitText(".troubles", text -> text.contains("queue has no available")));
-    } finally {
-      browser.closeOtherWindows();
-      api.deregister(agent, "queue");
-    }
   }
 
   @Test
@@ -586,6 +376,7 @@ class PageIT {
       browser.awaitText(
           ".troubles", text -> text.startsWith("s3 is suspected to have failed; 2 services have"));
       assertThat(browser.text("h1")).isEqualTo("1 problem");
+      assertThat(status(s1, HEALTHY)).contains("1 suspect (s3)");
       browser.go("#/services/api");
 
       s2.cli("deregister", "api");
@@ -637,6 +428,66 @@ class PageIT {
     }
   }
 
+  @Test
+  void consul_is_a_problem_while_its_servers_hang_have_no_leader_or_are_dead() throws IOException {
+    List<ConsulProcess> servers = ConsulProcess.startCluster(2);
+    try (ConsulProcess first = servers.getFirst();
+        ConsulProcess second = servers.getLast();
+        RunningAgent host =
+            RunningAgent.start(
+                directory,
+                "host",
+                "--consul",
+                first.http() + "," + second.http(),
+                "--consul-max-stale",
+                "1h")) {
+      open(host, "#/");
+      assertThat(status(host, HEALTHY))
+          .containsPattern(
+              "Consul: +up at http://\\S+, http://\\S+; leader 127\\S+; last contact 20\\S+Z; registered as ");
+      browser.awaitText("h1", "No problems"::equals);
+
+      first.pause();
+      second.pause();
+      // The very first status finds out, although no request has failed yet.
+      Result hung = host.cli("status");
+      assertThat(hung.exitCode()).as(hung.out()).isEqualTo(UNHEALTHY);
+      assertThat(hung.out())
+          .containsPattern("Consul: +unresponsive at .*; no leader known; last contact 20")
+          .contains("- a Consul server has not responded since 20");
+      browser.awaitText(".troubles", text -> text.matches("(?s)host: .* since \\d\\d:\\d\\d.*"));
+
+      second.kill();
+      first.resume();
+      browser.awaitText(
+          ".troubles",
+          text -> text.matches("(?s)host: Consul has been unavailable .*: Consul has no leader.*"));
+      assertThat(browser.text(".troubles"))
+          .containsOnlyOnce("no leader")
+          .doesNotContain("no response");
+      String outage = "- Consul has been unavailable since " + inSeconds(problemTime()) + ": ";
+      assertThat(status(host, UNHEALTHY))
+          .containsPattern("Consul: +down at .*; no leader known; last contact 20")
+          .contains(outage + "Consul has no leader\n");
+
+      first.kill();
+      browser.awaitText(".troubles", text -> text.contains("no response from Consul"));
+      assertThat(browser.text(".troubles")).doesNotContain("no leader");
+      assertThat(status(host, UNHEALTHY)).contains(outage + "no response from Consul");
+      browser.open("about:blank");
+    }
+  }
+
+  /** Waits until {@code status} exits with the code, and returns what it printed. */
+  private static String status(RunningAgent of, int exitCode) {
+    return await().until(() -> of.cli("status"), result -> result.exitCode() == exitCode).out();
+  }
+
+  private static String why(RunningAgent of, String service) {
+    Result result = of.cli("why", service, "--no-connect");
+    return result.out() + result.err();
+  }
+
   private static String[] joining(RunningAgent seed, String... options) {
     return Stream.concat(Stream.of("--join", seed.gossip()), Stream.of(options))
         .toArray(String[]::new);
@@ -644,15 +495,5 @@ class PageIT {
 
   private static List<String> srvRecords(RunningAgent of, String service) {
     return DnsClient.UDP.answer(of, service + ".service.consul", Type.SRV);
-  }
-
-  private static void open(String view) {
-    open(agent, view);
-  }
-
-  private static void open(RunningAgent of, String view) {
-    // Force a reload, because changing only the URL fragment doesn't trigger one.
-    browser.open("about:blank");
-    browser.open(of.url("/ui/" + view));
   }
 }

@@ -16,6 +16,7 @@ import io.paceline.faults.history.Recorder.OpenOutage;
 import io.paceline.testing.ChildProcess;
 import io.paceline.testing.IsolatedHost;
 import io.paceline.testing.RealProgram;
+import io.paceline.testing.WallClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

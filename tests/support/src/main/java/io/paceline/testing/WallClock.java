@@ -1,4 +1,4 @@
-package io.paceline.faults.testbed;
+package io.paceline.testing;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,12 +12,12 @@ import java.util.stream.Stream;
  * offset that it reads from a file. The monotonic clock is unaffected, just as when NTP steps a
  * real clock.
  */
-record WallClock(Path file) {
+public record WallClock(Path file) {
   /**
    * Returns the environment variables that make a program use this clock, formatted as {@code env}
    * arguments.
    */
-  List<String> environment() throws IOException {
+  public List<String> environment() throws IOException {
     if (!Files.exists(file)) {
       setOffset(0);
     }
@@ -31,7 +31,7 @@ record WallClock(Path file) {
         "NO_FAKE_STAT=1");
   }
 
-  void setOffset(int seconds) throws IOException {
+  public void setOffset(int seconds) throws IOException {
     Path draft = file.resolveSibling(file.getFileName() + ".draft");
     Files.writeString(draft, (seconds < 0 ? "" : "+") + seconds + "\n");
     Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
@@ -44,7 +44,7 @@ record WallClock(Path file) {
           .filter(Files::exists)
           .findFirst()
           .orElseThrow(
-              () -> new IOException("libfaketime is missing: run .ci/install-peers faults"));
+              () -> new IOException("libfaketime is missing: run .ci/install-peers faketime"));
     }
   }
 }
