@@ -12,9 +12,6 @@ import java.util.Optional;
  * itself. Confined to the driver thread.
  */
 public final class LivenessCheck {
-  /** The check's output if the node was marked because it has no session. */
-  public static final String SESSION_ENDED = "its session has ended";
-
   private final NodeConfig config;
   private boolean passing;
 
