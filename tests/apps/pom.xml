@@ -77,7 +77,8 @@
       <id>boot-3</id>
       <properties>
         <boot.version>${spring-boot.version}</boot.version>
-        <cloud.version>2025.0.3</cloud.version>
+        <!-- The newest release of this train whose Consul starters we could resolve. -->
+        <cloud.version>2025.0.0</cloud.version>
       </properties>
     </profile>
     <profile>
