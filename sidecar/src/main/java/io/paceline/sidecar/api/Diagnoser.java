@@ -97,9 +97,14 @@ public final class Diagnoser {
       return dns.tagProblems(catalog.service(service));
     }
 
+    /**
+     * Returns whether a member has announced the service, although no instance is visible. Consul's
+     * catalog is no evidence of that, because it has a view of every name that anyone looks up.
+     */
     boolean isKnownByName(String service) {
-      return catalog.unknownServices().stream()
-          .anyMatch(view -> Names.equal(view.service(), service));
+      return isGossip
+          && catalog.unknownServices().stream()
+              .anyMatch(view -> Names.equal(view.service(), service));
     }
 
     Set<String> services() {

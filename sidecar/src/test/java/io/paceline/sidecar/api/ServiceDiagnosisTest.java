@@ -243,6 +243,30 @@ class ServiceDiagnosisTest {
   }
 
   @Test
+  void a_name_that_was_only_looked_up_in_consul_is_not_listed() {
+    put(served, entry("web", "a", HealthStatus.PASSING));
+    long version = poll(0).version();
+    served.freshness("typo", FreshnessCause.UNAVAILABLE.unknown("no response"));
+
+    assertThat(poll(version).services()).extracting(ServiceSummary::status).containsOnly("absent");
+    assertThat(poll(0).services()).extracting(ServiceSummary::service).containsExactly("web");
+    assertThat(diagnose("typo").verdict()).isEqualTo("is not known: no response");
+  }
+
+  @Test
+  void a_service_that_gossip_knows_only_by_name_is_listed() {
+    served.freshness("db", FreshnessCause.LIMIT.partial(System.nanoTime(), "too large"));
+    source.publish(served.snapshot());
+    Diagnoser ofGossip =
+        new Diagnoser(
+            catalog, /* isGossip= */ true, () -> standing, history, DnsConfig.builder().build());
+
+    assertThat(feed.after(0, ofGossip).services())
+        .extracting(ServiceSummary::service, ServiceSummary::status)
+        .containsExactly(tuple("db", "unknown"));
+  }
+
+  @Test
   void since_outlasts_the_events_and_a_suspicion() {
     ServiceEntry warning = entry("web", "a", HealthStatus.WARNING);
     put(served, warning);
