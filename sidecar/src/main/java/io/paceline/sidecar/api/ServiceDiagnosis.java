@@ -234,7 +234,10 @@ record ServiceDiagnosis(
   /** Sums up the diagnosis, in words that follow the service's name. */
   String verdict() {
     if (isUnknown()) {
-      return "is not known: " + freshness.reason();
+      boolean hasLostAll = !instances.isEmpty() && all(InstanceDiagnosis::hasFailed);
+      return hasLostAll
+          ? "has no known instance left, and others cannot be looked up: " + freshness.reason()
+          : "is not known: " + freshness.reason();
     }
     if (instances.isEmpty()) {
       return down.map(ServiceDiagnosis::lastSeen).orElse("is not registered");

@@ -73,6 +73,9 @@ function memberProblem({ name, status }, troubled, overview) {
   const trouble = overview.TroubledMembers.find(({ Node: node, Status }) => node === name && Status === status);
   const lost = troubled.filter(({ failedMembers }) => failedMembers.includes(name));
   const down = lost.filter((service) => service.status === 'down');
+  // The catalog cannot tell whether these have instances on other hosts.
+  const hasVanished = (service) => service.status === 'unknown' && service.lost === service.total;
+  const reduced = lost.filter((service) => service.status !== 'down' && !hasVanished(service));
   const suspect = troubled.filter(({ troubledMembers }) => troubledMembers.includes(name));
   return {
     key: `member ${name}`,
@@ -82,7 +85,8 @@ function memberProblem({ name, status }, troubled, overview) {
       memberLink(name),
       status === 'failed' ? ' failed' : ' is suspected to have failed',
       effect(down, 'has', 'have', 'no live instance'),
-      effect(lost.filter((service) => service.status !== 'down'), 'has', 'have', 'lost an instance'),
+      effect(lost.filter(hasVanished), 'has', 'have', 'no known instance left'),
+      effect(reduced, 'has', 'have', 'lost an instance'),
       status === 'suspect' && effect(suspect, 'has', 'have', 'an instance there'),
       when(trouble && onset(trouble)),
     ],

@@ -267,6 +267,19 @@ class ServiceDiagnosisTest {
   }
 
   @Test
+  void a_service_that_lost_its_only_known_instance_says_so_while_consul_cannot_be_read() {
+    put(gossip, entry("db", "c", HealthStatus.PASSING));
+    history.update();
+    gossip.remove("db", "c", "db");
+    gossip.removeNode("c");
+    served.freshness(FreshnessCause.UNAVAILABLE.unknown("no response"));
+
+    assertThat(diagnose("db").status()).isEqualTo(Status.UNKNOWN);
+    assertThat(diagnose("db").verdict())
+        .isEqualTo("has no known instance left, and others cannot be looked up: no response");
+  }
+
+  @Test
   void since_outlasts_the_events_and_a_suspicion() {
     ServiceEntry warning = entry("web", "a", HealthStatus.WARNING);
     put(served, warning);

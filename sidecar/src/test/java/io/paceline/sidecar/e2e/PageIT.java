@@ -429,6 +429,31 @@ class PageIT extends PageFixture {
   }
 
   @Test
+  void without_any_answer_from_consul_the_page_shows_only_what_gossip_knows() throws IOException {
+    String consul = "127.0.0.1:" + Ports.free();
+    try (RunningAgent c1 = RunningAgent.start(directory, "c1", "--consul", consul);
+        RunningAgent c2 = RunningAgent.start(directory, "c2", joining(c1, "--consul", consul))) {
+      c1.cli("register", "--name", "api", "--port", "1");
+      c2.cli("register", "--name", "api", "--port", "2");
+      c2.cli("register", "--name", "db", "--port", "3");
+      open(c1, "#/services/typo");
+      browser.awaitText("main", text -> text.contains("typo is not known"));
+      browser.go("#/");
+      browser.awaitText(".verdict .sums", text -> text.contains("2 services · 3 instances"));
+
+      c2.kill();
+      browser.awaitText(
+          ".troubles",
+          text ->
+              text.contains(
+                  "c2 failed; 1 service has no known instance left (db); "
+                      + "1 service has lost an instance (api)"));
+      assertThat(browser.text(".grid")).doesNotContain("typo");
+      browser.open("about:blank");
+    }
+  }
+
+  @Test
   void consul_is_a_problem_while_its_servers_hang_have_no_leader_or_are_dead() throws IOException {
     List<ConsulProcess> servers = ConsulProcess.startCluster(2);
     try (ConsulProcess first = servers.getFirst();
