@@ -36,11 +36,14 @@ function ownProblems({ cluster, overview }) {
   const isRepeated = overview.Catalog.Reason && overview.Problems.some((text) => text.includes(overview.Catalog.Reason));
   return [
     ...overview.Problems.map((text) => own(text)),
-    ...(staleReason && !isRepeated ? [own(staleReason, when(staleSince && { at: staleSince }))] : []),
+    ...(staleReason && !isRepeated ? [own(staleReason, staleSince && unconfirmed(staleSince))] : []),
   ];
 }
 
 const when = (begin) => begin && [' · ', since(begin)];
+
+/** A stale catalog's time is that of the last evidence for it, which precedes the cause. */
+const unconfirmed = (at) => [' · not confirmed ', since({ at })];
 
 const some = (names, link) => [
   names.slice(0, MAX_NAMES).map((name, i) => [i > 0 && ', ', link(name)]),

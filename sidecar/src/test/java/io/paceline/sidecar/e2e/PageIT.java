@@ -449,6 +449,8 @@ class PageIT extends PageFixture {
                   "c2 failed; 1 service has no known instance left (db); "
                       + "1 service has lost an instance (api)"));
       assertThat(browser.text(".grid")).doesNotContain("typo");
+      assertThat(status(c1, UNHEALTHY))
+          .containsPattern("- the catalog is stale: .* \\(not confirmed since 20\\S+Z\\)");
       browser.open("about:blank");
     }
   }
