@@ -80,7 +80,7 @@ function drawNow() {
         tab(view, title, at.view === view, problem ? [] : troublesOf(view, seen)),
       ),
     );
-    announce(seen.history);
+    announce(seen);
   }
 }
 
@@ -121,14 +121,19 @@ function view(seen, at) {
   return at.view && Object.hasOwn(VIEWS, at.view) ? views[at.view](seen, at) : views.overview(seen);
 }
 
-/** Announces new alarms to screen readers. They stay until the next alarm. */
-function announce(history) {
+/** Announces new alarms to screen readers. Each stays until the next alarm, or until it is no longer true. */
+function announce({ history, members }) {
   const alarms = history.filter((one) => one.at > announced && isAlarm(one));
   announced = history[0]?.at ?? 0;
   if (alarms.length > 0) {
     // New elements, so that an alarm is read out even if it repeats the last one.
     announcements.replaceChildren();
-    show(announcements, alarms.map((one) => el('p', {}, sentence(one))));
+    show(announcements, alarms.map((one) => el('p', { 'data-member': one.name }, sentence(one))));
+  }
+  for (const alarm of [...announcements.children]) {
+    if (!members.some(({ name, status }) => name === alarm.dataset.member && status === 'failed')) {
+      alarm.remove();
+    }
   }
 }
 

@@ -65,9 +65,11 @@ class PageIT extends PageFixture {
         "main",
         text -> text.matches("(?s).*b (joined|was first seen).*") && text.contains("b failed"));
     browser.awaitText("main", text -> text.contains("web (web-2) was registered on b"));
+    assertThat(browser.count("#announcements p")).isOne();
     assertThat(agent.cli("force-leave", "--prune", "b").exitCode()).isZero();
     browser.go("#/");
     browser.awaitText("h1", "No problems"::equals);
+    assertThat(browser.count("#announcements p")).isZero();
   }
 
   @Test
