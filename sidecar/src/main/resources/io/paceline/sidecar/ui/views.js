@@ -1,6 +1,6 @@
 // The page's views. Each is a function of the cluster state and the agent's responses.
 
-import { onset, service as serviceOf, serviceKey } from './cluster.js';
+import { onset, service as serviceOf, serviceKey, worstFirst } from './cluster.js';
 import { dnsNames } from './dns.js';
 import { el, section } from './dom.js';
 import { timeline } from './history.js';
@@ -22,9 +22,18 @@ export function overview(seen) {
       'div',
       { class: 'columns' },
       el('div', {}, section('Services', serviceGrid(seen)), section('Recent events', latest(seen))),
-      section('Round trips', roundTripMap(seen.members, seen.coordinates(), seen.cluster.node)),
+      section('Round trips', roundTripMap(withNodeChecks(seen), seen.coordinates(), seen.cluster.node)),
     ),
   ];
+}
+
+/** Gives each live member the state of its worst failing node check, so that its dot is not green. */
+function withNodeChecks({ members, overview: { FailingChecks } }) {
+  const checks = FailingChecks.map(({ Node: name, State: status }) => ({ name, status }));
+  const worst = new Map(checks.sort(worstFirst).reverse().map(({ name, status }) => [name, status]));
+  return members
+    .map((one) => (one.status === 'alive' && worst.has(one.name) ? { ...one, status: worst.get(one.name) } : one))
+    .sort(worstFirst);
 }
 
 /** Renders a summary of all services with their instance counts. */

@@ -30,12 +30,17 @@ class PageIT extends PageFixture {
   private static final int UNHEALTHY = 11;
 
   @Test
-  void shows_instances_and_failed_members_live() {
+  void shows_instances_and_failed_members_live() throws IOException {
     open("#/");
     browser.awaitText("h1", "No problems"::equals);
     try (RunningAgent b = RunningAgent.start(directory, "b", "--join", agent.gossip())) {
       browser.awaitText(".verdict .sums", text -> text.startsWith("2 members alive"));
       b.cli("register", "--name", "web", "--id", "web-2", "--port", "8080");
+      HttpExchange.ask(
+          b.http(), "PUT /v1/agent/check/register", "{\"Name\": \"disk\", \"TTL\": \"1h\"}");
+      await().until(() -> browser.count(".map .dot.critical") == 1);
+      HttpExchange.ask(b.http(), "PUT /v1/agent/check/deregister/disk", "");
+      await().until(() -> browser.count(".map .dot.alive") == 2);
       browser.go("#/services/web");
       browser.awaitText(
           "main", text -> text.contains("web-2") && text.contains("all instances are"));
