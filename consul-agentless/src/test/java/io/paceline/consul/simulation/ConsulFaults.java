@@ -125,6 +125,8 @@ final class ConsulFaults {
   }
 
   private void begin(Kind kind, String part) {
+    // The fault may depose a leader that was elected since the last check, and has served reads.
+    world.recordOutages();
     world.note(kind + ": " + part);
   }
 
