@@ -33,6 +33,17 @@ class DefaultGossipEngineTest {
   }
 
   @Test
+  void a_timer_that_notices_a_pause_starts_the_catch_up_and_leaves_nothing_due() {
+    awaitCluster();
+    long resumedNanos = net.nowNanos() + CatalogFreshness.PAUSE.toNanos();
+
+    a.engine.onDeadline(resumedNanos);
+
+    assertThat(a.engine.catalog().freshness().isCurrent()).isFalse();
+    assertThat(a.engine.nextDeadline()).isGreaterThan(resumedNanos);
+  }
+
+  @Test
   @Promise("F4")
   void a_sole_survivor_stays_current_and_reports_its_peers_services_absent_after_a_minute() {
     awaitCluster();
