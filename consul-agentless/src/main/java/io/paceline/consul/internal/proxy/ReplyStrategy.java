@@ -81,9 +81,15 @@ final class ReplyStrategy {
    * What is known about the list that a client is about to get.
    *
    * @param endsOutage whether it is the servers' first response after an outage
+   * @param peak the highest index that a client is known to have had
    */
   record ListFacts(
-      long serversIndex, Bytes body, boolean isCorrected, boolean isOutage, boolean endsOutage) {}
+      long serversIndex,
+      Bytes body,
+      boolean isCorrected,
+      boolean isOutage,
+      boolean endsOutage,
+      long peak) {}
 
   static Version version(Version before, ListFacts list) {
     long theirs = list.serversIndex();
@@ -102,6 +108,9 @@ final class ReplyStrategy {
     }
     boolean isSame = theirs == before.serversIndex() && checksum == before.checksum();
     long index = Math.max(before.index() + (isSame ? 0 : 1), theirs + (corrected ? 1 : 0));
+    if (index == list.peak() && index > Math.max(before.index(), theirs)) {
+      index++; // a client has that index for another list
+    }
     return new Version(index, theirs, Math.max(before.reached(), theirs), checksum, corrected);
   }
 
