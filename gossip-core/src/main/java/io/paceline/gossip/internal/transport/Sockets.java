@@ -1,26 +1,19 @@
 package io.paceline.gossip.internal.transport;
 
 import io.netty.bootstrap.Bootstrap;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
-import io.netty.channel.FixedRecvByteBufAllocator;
-import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.paceline.catalog.Transport;
 import io.paceline.catalog.internal.server.ListenFailure;
 import io.paceline.catalog.internal.server.SharedPort;
 import io.paceline.common.ListenException;
-import io.paceline.gossip.internal.wire.WireLimits;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
@@ -36,10 +29,7 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
   private static final int SEND_QUEUE_BYTES = 1 << 20;
   private static final int BACKLOG = 256;
 
-  /**
-   * A buffer pool with 128 kB chunks, each large enough for two maximum-size datagrams. Netty's
-   * default pool would allocate at least 4 MB.
-   */
+  /** A pool of 128 kB chunks for outgoing datagrams. Netty's default would take at least 4 MB. */
   private static final ByteBufAllocator BUFFERS =
       new PooledByteBufAllocator(true, 0, 1, 8_192, 4, 0, 0, false);
 
@@ -78,7 +68,7 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
         // Don't read until the engine has started.
         .option(ChannelOption.AUTO_READ, false)
         .option(ChannelOption.SO_RCVBUF, RECEIVE_SOCKET_BYTES) // the kernel may cap this size
-        .option(ChannelOption.RCVBUF_ALLOCATOR, ReceiveBuffer.of(loops.io()))
+        .option(ChannelOption.RCVBUF_ALLOCATOR, new ReceiveBuffer())
         .option(ChannelOption.ALLOCATOR, BUFFERS)
         .option(
             ChannelOption.WRITE_BUFFER_WATER_MARK,
@@ -108,48 +98,5 @@ record Sockets(Channel packets, Channel server, InetSocketAddress address) {
   void read() {
     packets.config().setAutoRead(true);
     server.config().setAutoRead(true);
-  }
-
-  /**
-   * An allocator that reuses a single buffer for every datagram on an epoll socket. Handlers must
-   * therefore not retain datagrams.
-   *
-   * <p>A pooled allocator frees a chunk whenever it becomes empty. With 60 nodes in one process,
-   * reallocating those chunks took 15% of the event loops' CPU time.
-   */
-  private static final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
-    private static final int PACKETS_PER_READ = 64;
-
-    private ReceiveBuffer() {
-      super(PACKETS_PER_READ);
-    }
-
-    /**
-     * Returns the allocator for a transport. NIO reads a whole batch before it calls the handlers,
-     * so it needs a buffer for each datagram.
-     */
-    static RecvByteBufAllocator of(EventLoops.Io io) {
-      return io == EventLoops.Io.EPOLL
-          ? new ReceiveBuffer()
-          : new FixedRecvByteBufAllocator(WireLimits.DATAGRAM_BYTES)
-              .maxMessagesPerRead(PACKETS_PER_READ);
-    }
-
-    @Override
-    public ExtendedHandle newHandle() {
-      ByteBuffer memory = ByteBuffer.allocateDirect(WireLimits.DATAGRAM_BYTES);
-      ByteBuf buffer = Unpooled.unreleasableBuffer(Unpooled.wrappedBuffer(memory));
-      return new MaxMessageHandle() {
-        @Override
-        public int guess() {
-          return buffer.capacity();
-        }
-
-        @Override
-        public ByteBuf allocate(ByteBufAllocator unused) {
-          return buffer.clear();
-        }
-      };
-    }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.paceline.catalog.Bytes;
 import io.paceline.gossip.internal.engine.Command;
@@ -26,6 +27,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -86,6 +88,25 @@ final class NettyDriverTest {
     assertThat(driver.engine.inputs)
         .containsExactly(
             new Packet(addressOf(peer), nack(1)), new Packet(addressOf(peer), nack(2)));
+  }
+
+  @EachIo
+  void a_backlog_that_is_larger_than_one_batch_arrives_whole_and_in_order(EventLoops.Io io)
+      throws IOException {
+    RunningDriver driver = driver(io);
+    DatagramSocket peer = peer();
+    List<Message> backlog = new ArrayList<>();
+    for (int seqNo = 0; seqNo < 24; seqNo++) {
+      byte[] payload = new byte[seqNo % 2 == 0 ? 7_000 : seqNo];
+      new Random(seqNo).nextBytes(payload);
+      backlog.add(new Ack(seqNo, Bytes.copyOf(payload)));
+    }
+
+    // The engine's thread sends them, so it reads none before the last is queued.
+    driver.act(() -> backlog.forEach(ack -> assertDoesNotThrow(() -> send(peer, driver, ack))));
+
+    driver.awaitInput(new Packet(addressOf(peer), backlog.getLast())::equals);
+    assertThat(driver.inputs(Packet.class)).map(Packet::message).isEqualTo(backlog);
   }
 
   @EachIo
