@@ -234,6 +234,15 @@ class AclParityInteropTest {
   }
 
   @Test
+  void denial_by_the_acls_names_the_missing_rule_and_no_paceline_token() throws Exception {
+    String request = "PUT agent/service/register";
+
+    assertThat(send(paceline(), token("all-but-vault"), request, "{\"Name\":\"vault\"}").body())
+        .contains("has no Consul token with the rule service \"vault\"")
+        .doesNotContain("Paceline token");
+  }
+
+  @Test
   @Promise("C5")
   void neither_an_id_nor_a_filter_reaches_a_service_that_the_token_is_denied() throws Exception {
     String caller = token("all-but-vault");

@@ -100,7 +100,7 @@ public abstract class HttpCall {
         .thenAccept(
             denied -> {
               if (!denied.isEmpty()) {
-                throw refuse("has no Consul token with the rule " + denied.iterator().next());
+                throw refuseByAcls("has no Consul token with the rule " + denied.iterator().next());
               }
             });
   }
@@ -135,7 +135,18 @@ public abstract class HttpCall {
    * @param reason the text that follows the client's name in the message
    */
   public HttpProblem refuse(String reason) {
-    Identity client = caller().identity();
+    return refuse(caller().identity().toString(), reason);
+  }
+
+  /**
+   * Like {@link #refuse(String)}, for a denial by Consul's ACLs. A Paceline token would not lift
+   * it, so the message does not say that the client has none.
+   */
+  public HttpProblem refuseByAcls(String reason) {
+    return refuse(caller().identity().name(), reason);
+  }
+
+  private HttpProblem refuse(String client, String reason) {
     auditRefusal(reason);
     return new HttpProblem(
         403, "Permission denied: " + client + " " + reason); // same prefix as in Consul
