@@ -248,6 +248,22 @@ class PacelineTest {
 
   @Test
   @Interop
+  void external_node_with_the_kept_name_is_reported_with_its_own_remedy() throws Exception {
+    try (ConsulProcess consul = ConsulProcess.startDev()) {
+      consul.put("/v1/catalog/register", "{\"Node\":\"app\",\"Address\":\"10.0.0.9\"}");
+      Paceline.Builder builder = Paceline.builder().node("app").consul(consul.http());
+
+      try (Paceline app = builder.consul(c -> c.keepName(true)).start()) {
+        app.register("orders", 8080);
+        ConsulIntegration status = PacelineInternals.runtime(app).consul().orElseThrow();
+
+        eventually(() -> status.problem().orElse("").contains("deregister that node"));
+      }
+    }
+  }
+
+  @Test
+  @Interop
   void of_two_programs_with_one_name_the_earlier_reports_the_conflict_and_later_takes_over()
       throws Exception {
     try (ConsulProcess consul = ConsulProcess.startDev();

@@ -77,7 +77,7 @@ final class KeptNameTest {
 
     Agent agent = new Agent(host(true));
     assertThat(agent.writes()).isZero();
-    assertThat(agent.engine.status().nameInPool()).isTrue();
+    assertThat(agent.engine.status().rival()).contains(Rival.CONSUL_AGENT);
     assertThat(agent.engine.problem())
         .get()
         .asString()
@@ -86,7 +86,7 @@ final class KeptNameTest {
     consul.servers().get(server).agents.clear();
     run(Duration.ofSeconds(6));
     assertThat(consul.status("n2", "n2:liveness")).isEqualTo("passing");
-    assertThat(agent.engine.status().nameInPool()).isFalse();
+    assertThat(agent.engine.status().rival()).isEmpty();
   }
 
   @Test
@@ -101,7 +101,7 @@ final class KeptNameTest {
     new Agent(host(true)).driver.close();
     consul.servers().get(1).agents.put("n2", "10.0.0.2");
 
-    assertThat(new Agent(host(true)).engine.status().nameInPool()).isTrue();
+    assertThat(new Agent(host(true)).engine.status().rival()).contains(Rival.CONSUL_AGENT);
   }
 
   @Test
@@ -121,7 +121,7 @@ final class KeptNameTest {
 
     giveNodeToConsulAgent();
     run(Duration.ofSeconds(3));
-    assertThat(agent.engine.status().nameInPool()).isTrue();
+    assertThat(agent.engine.status().rival()).contains(Rival.CONSUL_AGENT);
     run(Duration.ofMinutes(2));
     agent.leave();
 
@@ -156,6 +156,7 @@ final class KeptNameTest {
 
     Agent agent = new Agent(host(true));
     assertThat(agent.engine.problem()).get().asString().contains("deregister that node");
+    assertThat(agent.engine.status().rival()).contains(Rival.EXTERNAL_NODE);
     agent.leave();
 
     assertThat(consul.services("n2")).containsExactly("db");
