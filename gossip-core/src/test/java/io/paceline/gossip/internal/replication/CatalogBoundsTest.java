@@ -54,14 +54,11 @@ class CatalogBoundsTest {
   @Test
   void a_full_record_makes_room_for_a_drain_with_as_few_tags_as_possible() {
     cluster.startMany(2);
-    List<String> tags = IntStream.range(0, 6_000).mapToObj("%04d"::formatted).toList();
-    ServiceInstance.Builder tagged = padded("full", 0).toBuilder().meta(Map.of()).tags(tags);
+    ServiceInstance.Builder tagged =
+        padded("full", 0).toBuilder().meta(Map.of()).tags(fourDigitTags(6_000));
     // Each tag takes 5 bytes.
     int free = CatalogLimits.RECORD_BYTES - RecordCodec.encode(tagged.build()).size();
-    ServiceInstance full =
-        tagged
-            .tags(IntStream.range(0, 6_000 + free / 5).mapToObj("%04d"::formatted).toList())
-            .build();
+    ServiceInstance full = tagged.tags(fourDigitTags(6_000 + free / 5)).build();
     node("n1").register(full);
 
     node("n1")
@@ -71,6 +68,10 @@ class CatalogBoundsTest {
     assertThat(drained.drainingUntil()).isPresent();
     assertThat(drained.tags()).hasSizeLessThan(full.tags().size());
     assertThat(CatalogLimits.RECORD_BYTES - RecordCodec.encode(drained).size()).isBetween(0, 4);
+  }
+
+  private static List<String> fourDigitTags(int count) {
+    return IntStream.range(1_000, 1_000 + count).mapToObj(Integer::toString).toList();
   }
 
   /**
