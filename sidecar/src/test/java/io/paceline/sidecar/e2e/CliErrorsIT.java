@@ -43,7 +43,9 @@ class CliErrorsIT {
     Result result = PacelineJar.run("agent", "--config", config.toString());
 
     assertThat(result.exitCode()).isEqualTo(2);
-    JsonObject line = JsonParser.parseString(result.err()).getAsJsonObject();
+    // On a host without a hardware address, Netty's warning comes first.
+    JsonObject line =
+        result.err().lines().map(JsonParser::parseString).toList().getLast().getAsJsonObject();
     assertThat(line.get("@level").getAsString()).isEqualTo("error");
     assertThat(line.get("@message").getAsString()).contains("zork");
   }
