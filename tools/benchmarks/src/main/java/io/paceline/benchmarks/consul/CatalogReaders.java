@@ -8,7 +8,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -21,10 +20,12 @@ import java.util.concurrent.Semaphore;
  * <p>The arguments are {@code KIND WATCHED ENDPOINT...}, with one endpoint per host. A {@code
  * paceline} host connects to a comma-separated list of servers, and a {@code consul} host sends
  * blocking queries to its Consul agent. The program prints {@code ready} when all watches have
- * loaded, and {@code change SERVICE} for each later change. The system property {@code sessionTtl}
- * overrides Paceline's default, in seconds.
+ * loaded, and {@code change SERVICE} for each later change. If the system property {@code gossip}
+ * names an IP address, the Paceline hosts also form a cluster there.
  */
 public final class CatalogReaders {
+  private static final int SEED_PORT = 7946;
+
   private final Semaphore loaded = new Semaphore(0);
 
   /** A simulated host that can watch services. */
@@ -53,9 +54,9 @@ public final class CatalogReaders {
 
   private Host member(int number, String servers) throws IOException {
     var builder = Paceline.builder().node("app" + number).consul(servers.split(",", -1));
-    Long ttlSeconds = Long.getLong("sessionTtl");
-    if (ttlSeconds != null) {
-      builder.consul(consul -> consul.sessionTtl(Duration.ofSeconds(ttlSeconds)));
+    String ip = System.getProperty("gossip");
+    if (ip != null) {
+      builder.bind(ip + ":" + (SEED_PORT + number)).join(ip + ":" + SEED_PORT);
     }
     Paceline member = builder.start();
     member.register("app", 8080);
