@@ -7,7 +7,6 @@ import string
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from ipaddress import IPv4Address
-from pathlib import Path
 from typing import Any
 
 from . import agents
@@ -58,7 +57,6 @@ class Deployment:
         self._files = trial.scratch / self.ip
         self._processes: list[Process] = []
         self._commands_seconds = 0.0
-        self._compiler_seconds: dict[Path, float] = {}
         self._replies: queue.SimpleQueue[str] = queue.SimpleQueue()
 
     def _names(self, count: int) -> list[str]:
@@ -73,13 +71,8 @@ class Deployment:
         return self._commands_seconds + sum(float(process.cpu_seconds()) for process in self._processes)
 
     def operations_seconds(self) -> float:
-        """Like `cpu_seconds`, but without the JIT compilers of the agent and the application, whose work ends after some minutes."""
-        for process in self._processes:
-            for thread in Path(f'/proc/{process.pid}/task').iterdir():
-                with suppress(FileNotFoundError, ProcessLookupError):  # The thread has ended.
-                    if (thread / 'comm').read_text().startswith(('C1 Compiler', 'C2 Compiler')):
-                        self._compiler_seconds[thread] = int((thread / 'schedstat').read_text().split()[0]) / 1e9
-        return self.cpu_seconds() - sum(self._compiler_seconds.values())
+        """Like `cpu_seconds`, but without the JIT compilers of the agent and the application."""
+        return self.cpu_seconds() - sum(float(process.compiler_seconds()) for process in self._processes)
 
     def start_agent(self) -> None:
         """Returns once the agent lists its own instances."""

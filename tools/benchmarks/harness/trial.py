@@ -27,6 +27,7 @@ class Process(subprocess.Popen):
         super().__init__(list(map(str, command)), stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                          errors='replace', bufsize=1, process_group=0)
         self.log = log
+        self._compiler_seconds: dict[Path, float] = {}  # by thread, because a JVM ends its idle compiler threads
         self._reader = threading.Thread(target=self._read, args=(on_line,), daemon=True)
         self._reader.start()
 
@@ -50,6 +51,14 @@ class Process(subprocess.Popen):
     def cpu_seconds(self):
         # This is the clock of clock_getcpuclockid(3). It counts user and system time, including that of threads that have exited.
         return time.clock_gettime(~self.pid << 3 | 2)
+
+    def compiler_seconds(self) -> float:
+        """Returns the part of `cpu_seconds` that a JVM's JIT compilers have used. Their work ends once the code is warm."""
+        for thread in Path(f'/proc/{self.pid}/task').iterdir():
+            with suppress(FileNotFoundError, ProcessLookupError):  # The thread has ended.
+                if (thread / 'comm').read_text().startswith(('C1 Compiler', 'C2 Compiler')):
+                    self._compiler_seconds[thread] = int((thread / 'schedstat').read_text().split()[0]) / 1e9
+        return sum(self._compiler_seconds.values())
 
     def mebibytes(self, field):
         return int(proc_field(f'{self.pid}/smaps_rollup', field).split()[0]) / 1024

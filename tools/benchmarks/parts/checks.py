@@ -29,6 +29,7 @@ SECTION = 'benchmarks.md#health-checks'
 SYSTEMS = {'Paceline': ['launcher', 'grpc-health'], 'Consul agent': ['grpc-health']}
 METRICS = {
     **{f'{kind}-many': Metric(f'{kind}, {MANY:,} checks', 'µs') for kind in KINDS},
+    **{f'{kind}-many-without-jit': Metric(f'{kind}, {MANY:,} checks, without JIT compilation', 'µs') for kind in KINDS},
     **{f'{kind}-few': Metric(f'{kind}, {FEW} checks', 'µs') for kind in KINDS},
 }
 CHART: list[str] = []
@@ -87,10 +88,13 @@ def await_passing(hosts: Iterable[Agent]) -> None:
 
 def take_sample(trial: Trial, measured: dict[Agent, str], idle: dict[str, Agent], seconds: int) -> None:
     before = {agent: agent.process.cpu_seconds() for agent in [*measured, *idle.values()]}
+    compiled = {agent: agent.process.compiler_seconds() for agent in before}
     time.sleep(seconds)
     cores = {agent: (agent.process.cpu_seconds() - cpu) / seconds for agent, cpu in before.items()}
+    without_jit = {agent: cores[agent] - (agent.process.compiler_seconds() - cpu) / seconds for agent, cpu in compiled.items()}
     for agent, metric in measured.items():
-        trial.record(agent.system, metric, agent.micros_per_run(cores[agent] - cores[idle[agent.system]]))
+        for name, used in (metric, cores), (f'{metric}-without-jit', without_jit):
+            trial.record(agent.system, name, agent.micros_per_run(used[agent] - used[idle[agent.system]]))
 
 
 def measure(trial: Trial) -> None:
