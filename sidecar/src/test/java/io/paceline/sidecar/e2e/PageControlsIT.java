@@ -12,12 +12,10 @@ import io.paceline.testing.agent.RunningAgent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
 /** Tests the status page's layout, search, keyboard access, token dialog and connection. */
-@Tag("stable-network")
 @Interop
 class PageControlsIT extends PageFixture {
   private static final String TOKEN = HttpTokens.newSecret();
